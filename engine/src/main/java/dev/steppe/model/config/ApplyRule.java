@@ -133,7 +133,7 @@ public enum ApplyRule {
     SUBMISSIONS_SHARE_ENTRIES(1);
 
     /** The newest level that this build supports; its leader raises the region to it. */
-    public static final int NEWEST_LEVEL = 1;
+    public static final int NEWEST_LEVEL = 2;
 
     private final int sinceLevel;
 
