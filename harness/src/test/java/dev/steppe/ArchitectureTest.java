@@ -38,7 +38,7 @@ final class ArchitectureTest {
                     cluster          | IO |
                     agent.client     | IO | client client.driver cluster
                     agent.remote     | IO |
-                    agent.config     | IO | agent.log hcl
+                    agent.config     | IO | agent.log cluster hcl
                     agent.process    | IO | agent.client agent.config agent.http agent.log agent.tls agent.variable client cluster
                     agent.dev        | IO | agent.api agent.client agent.http agent.process agent.variable client cluster
                     demo             | IO | cluster text
@@ -51,7 +51,7 @@ final class ArchitectureTest {
                     replay           | IO | text
                     sim              | IO | check fault
                     sim.region       | IO | check fault sim
-                    cli              | IO | agent.config agent.dev agent.json agent.log agent.process agent.remote agent.tls agent.variable demo doctor gate hcl jobfile load load.report place replay sim sim.region text
+                    cli              | IO | agent.config agent.dev agent.json agent.log agent.process agent.remote agent.tls agent.variable cluster demo doctor gate hcl jobfile load load.report place replay sim sim.region text
                     """);
 
     private static final JavaClasses CLASSES = new ClassFileImporter().importPath(Path.of("target", "classes"));

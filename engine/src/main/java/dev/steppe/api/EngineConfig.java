@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the servers that this engine keeps its state with; null = it is alone
  * @param callbacks completes the futures of the engine and calls {@code onFault}; null = a thread of the engine. A task
  *     that it rejects runs on that thread all the same
+ * @param watcher which plugin rolls jobs out over regions
  */
 public record EngineConfig(
         Path directory,
@@ -41,7 +42,8 @@ public record EngineConfig(
         HistoryLimits history,
         Consumer<EngineFault> onFault,
         @Nullable Cluster cluster,
-        @Nullable Executor callbacks) {
+        @Nullable Executor callbacks,
+        WatcherConfig watcher) {
     /** Refuses null, planners out of range, a negative heartbeat, an empty region, and a cluster without threads. */
     public EngineConfig {
         Required.value("directory", directory);
@@ -50,6 +52,7 @@ public record EngineConfig(
         Required.value("retention", retention);
         Required.value("history", history);
         Required.value("onFault", onFault);
+        Required.value("watcher", watcher);
         if (planners < 1 || planners > 64) {
             throw new IllegalArgumentException("planners must be 1..64: " + planners);
         }
@@ -61,6 +64,32 @@ public record EngineConfig(
             throw new IllegalArgumentException(
                     "an engine of a cluster needs threads for its connections: use SHARED or DEDICATED, not INVOKED");
         }
+    }
+
+    /** With the default rollout watcher. */
+    public EngineConfig(
+            Path directory,
+            String region,
+            EngineThreads threads,
+            int planners,
+            long heartbeatMs,
+            Retention retention,
+            HistoryLimits history,
+            Consumer<EngineFault> onFault,
+            @Nullable Cluster cluster,
+            @Nullable Executor callbacks) {
+        this(
+                directory,
+                region,
+                threads,
+                planners,
+                heartbeatMs,
+                retention,
+                history,
+                onFault,
+                cluster,
+                callbacks,
+                WatcherConfig.DEFAULT);
     }
 
     /** Alone, without an executor for callbacks. */
@@ -101,13 +130,33 @@ public record EngineConfig(
     /** A copy with other threads. */
     public EngineConfig with(EngineThreads newThreads) {
         return new EngineConfig(
-                directory, region, newThreads, planners, heartbeatMs, retention, history, onFault, cluster, callbacks);
+                directory,
+                region,
+                newThreads,
+                planners,
+                heartbeatMs,
+                retention,
+                history,
+                onFault,
+                cluster,
+                callbacks,
+                watcher);
     }
 
     /** A copy with a callback for a fault that ends the engine. */
     public EngineConfig with(Consumer<EngineFault> newListener) {
         return new EngineConfig(
-                directory, region, threads, planners, heartbeatMs, retention, history, newListener, cluster, callbacks);
+                directory,
+                region,
+                threads,
+                planners,
+                heartbeatMs,
+                retention,
+                history,
+                newListener,
+                cluster,
+                callbacks,
+                watcher);
     }
 
     /** A copy with another retention and history. */
@@ -122,7 +171,8 @@ public record EngineConfig(
                 newHistory,
                 onFault,
                 cluster,
-                callbacks);
+                callbacks,
+                watcher);
     }
 
     /**
@@ -140,7 +190,8 @@ public record EngineConfig(
                 history,
                 onFault,
                 Required.value("cluster", newCluster),
-                callbacks);
+                callbacks,
+                watcher);
     }
 
     /**
@@ -158,6 +209,23 @@ public record EngineConfig(
                 history,
                 onFault,
                 cluster,
-                Required.value("executor", executor));
+                Required.value("executor", executor),
+                watcher);
+    }
+
+    /** A copy with another rollout watcher, such as {@code WatcherConfig.named("freeze")}. */
+    public EngineConfig withWatcher(WatcherConfig newWatcher) {
+        return new EngineConfig(
+                directory,
+                region,
+                threads,
+                planners,
+                heartbeatMs,
+                retention,
+                history,
+                onFault,
+                cluster,
+                callbacks,
+                newWatcher);
     }
 }

@@ -14,7 +14,6 @@ import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.ServerConfig.RegionLane;
 import dev.steppe.transport.tcp.NettyVersion;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Creates embedded engines: one server, alone without a network, or one of a cluster. */
@@ -74,7 +73,8 @@ public final class EmbeddedEngineProvider implements EngineProvider {
                 config.directory(),
                 cluster == null ? ServerConfig.Lanes.NONE : lanes(config.region(), cluster),
                 work,
-                new TreeMap<>());
+                config.watcher().settings(),
+                config.watcher().name());
     }
 
     /**

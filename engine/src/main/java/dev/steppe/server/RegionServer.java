@@ -58,6 +58,7 @@ public final class RegionServer implements AutoCloseable {
     private final FaultListener faults;
     private final boolean isInvoked;
     private final long heartbeatMs;
+    private final int plannerCount;
     private final Set<OpenRequest> openRequests = ConcurrentHashMap.newKeySet();
     private final AtomicLong nextRequestId = new AtomicLong(1);
     private final AtomicBoolean isFaultReported = new AtomicBoolean();
@@ -86,6 +87,7 @@ public final class RegionServer implements AutoCloseable {
         faults = shutdown.faults();
         isInvoked = config.work().layout() == ThreadLayout.INVOKED;
         heartbeatMs = config.work().heartbeatMs();
+        plannerCount = config.work().planners();
     }
 
     /**
@@ -163,6 +165,11 @@ public final class RegionServer implements AutoCloseable {
      */
     public DryRun explain(Job job) {
         return DryRunPlanner.planIn(region, Required.value("job", job), view(), ServerWiring.scorers());
+    }
+
+    /** How many planners this server runs while it leads. */
+    public int plannerCount() {
+        return plannerCount;
     }
 
     /** The longest time between two heartbeats of a node at present; 0 if nodes never time out. */

@@ -18,8 +18,20 @@ import java.util.SortedMap;
  * @param lanes addresses for clients and other regions
  * @param work threads, planners, heartbeats and retention
  * @param watcher settings passed to the rollout watcher, uninterpreted
+ * @param watcherName the name of the rollout watcher's provider; empty = the default one
  */
-public record ServerConfig(RaftConfig raft, Path directory, Lanes lanes, Work work, SortedMap<String, String> watcher) {
+public record ServerConfig(
+        RaftConfig raft,
+        Path directory,
+        Lanes lanes,
+        Work work,
+        SortedMap<String, String> watcher,
+        String watcherName) {
+
+    /** With the default rollout watcher. */
+    public ServerConfig(RaftConfig raft, Path directory, Lanes lanes, Work work, SortedMap<String, String> watcher) {
+        this(raft, directory, lanes, work, watcher, "");
+    }
 
     /** Name of the region. */
     public String region() {

@@ -34,6 +34,7 @@ import dev.steppe.raft.node.RaftNode;
 import dev.steppe.rank.Scorer;
 import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionDirectory;
+import dev.steppe.region.spi.RolloutWatcher;
 import dev.steppe.region.spi.RolloutWatcherProvider;
 import dev.steppe.runtime.CallbackFault;
 import dev.steppe.runtime.FailStop;
@@ -148,7 +149,7 @@ final class ServerWiring {
             RaftNode<CommandOutcome> raft, Published<StateView> published, ViewSink views, @Nullable Archive archive)
             throws OperatingFault {
         Proposals proposals = new Proposals(raft, leaderInbox, LEADER_PROPOSALS_MAX);
-        RolloutWatcherProvider provider = watcherProvider();
+        RolloutWatcherProvider provider = WatcherProviders.choose(WatcherProviders.installed(), config.watcherName());
         FederationState state =
                 new FederationState(FederationState.Timing.DEFAULT, directory(), provider == null ? NO_WATCHER : "");
         FederationTasks federation =
@@ -186,7 +187,7 @@ final class ServerWiring {
                 ? null
                 : new WatcherAgent(
                         new WatcherAgent.Plugin(
-                                provider.create(config.watcher()),
+                                firstWatcher(provider),
                                 () -> provider.create(config.watcher()),
                                 provider.spiVersion() > 0,
                                 state.regions()),
@@ -231,24 +232,14 @@ final class ServerWiring {
         return agents;
     }
 
-    private @Nullable RolloutWatcherProvider watcherProvider() throws OperatingFault {
-        List<RolloutWatcherProvider> providers = new ArrayList<>();
-        ServiceLoader.load(RolloutWatcherProvider.class, ServerWiring.class.getClassLoader())
-                .forEach(providers::add);
-        if (providers.size() > 1) {
-            throw new OperatingFault("more than one rollout watcher is on the class path: leave one of "
-                    + providers.stream().map(RolloutWatcherProvider::name).toList());
+    private RolloutWatcher firstWatcher(RolloutWatcherProvider provider) throws OperatingFault {
+        try {
+            return provider.create(config.watcher());
+        } catch (IllegalArgumentException refusal) {
+            throw new OperatingFault(
+                    "the rollout watcher " + provider.name() + " refuses its settings: " + refusal.getMessage(),
+                    refusal);
         }
-        if (providers.isEmpty()) {
-            return null;
-        }
-        RolloutWatcherProvider provider = providers.get(0);
-        if (provider.spiVersion() > RolloutWatcherProvider.SPI_VERSION) {
-            throw new OperatingFault("the rollout watcher " + provider.name() + " was made for version "
-                    + provider.spiVersion() + " of the interface, this server has " + RolloutWatcherProvider.SPI_VERSION
-                    + ": use one that was made for it");
-        }
-        return provider;
     }
 
     private RegionDirectory directory() {

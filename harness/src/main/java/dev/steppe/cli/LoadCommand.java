@@ -1,6 +1,7 @@
 package dev.steppe.cli;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.load.KneeSearch;
 import dev.steppe.load.LoadOptions;
 import dev.steppe.load.LoadOptions.Pace;
@@ -32,10 +33,6 @@ import picocli.CommandLine.Spec;
         exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
 final class LoadCommand implements Callable<Integer> {
     private static final int INCOMPLETE_EXIT_CODE = 2;
-    /** One for every two cores; more than 8 would only wait for the single applier. */
-    private static final int USUAL_PLANNERS =
-            Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() / 2));
-
     private static final int WARM_UP_JOBS_MAX = 200;
     /** Placements of a round of {@code --warm}: some seconds of work. */
     private static final int WARM_UP_PLACEMENTS = 50_000;
@@ -59,7 +56,7 @@ final class LoadCommand implements Callable<Integer> {
     private ServerOption servers = new ServerOption();
 
     @Mixin
-    private PlannerOption planners = new PlannerOption(USUAL_PLANNERS);
+    private PlannerOption planners = new PlannerOption(ServerDefaults.planners());
 
     @Mixin
     private SeedOption seed = new SeedOption(null);
@@ -86,8 +83,7 @@ final class LoadCommand implements Callable<Integer> {
             names = "--layout",
             paramLabel = "WORD",
             description = "How the servers distribute their work over threads; default: by the number of processors.")
-    private ThreadLayout layout =
-            ThreadLayout.forProcessors(Runtime.getRuntime().availableProcessors());
+    private ThreadLayout layout = ServerDefaults.layout();
 
     @Option(
             names = "--prefill",

@@ -5,6 +5,7 @@ import dev.steppe.server.ServerConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Several regions in one process.
@@ -34,6 +35,13 @@ public record FederationConfig(
             ServerConfig.Work work,
             SortedMap<String, String> watcher) {
         this(regions, serverCount, directory, timing, work, watcher, RaftConfig.Limits.SMALL);
+    }
+
+    /** Servers as an agent runs them. */
+    public static FederationConfig ofAgents(
+            List<String> regions, int serverCount, Path directory, ServerConfig.Work work) {
+        return new FederationConfig(
+                regions, serverCount, directory, ServerDefaults.TIMING, work, new TreeMap<>(), ServerDefaults.LIMITS);
     }
 
     /** Takes an ordered copy. */

@@ -4,26 +4,24 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
 import dev.steppe.cluster.GatewayClient;
+import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.doctor.Machine;
 import dev.steppe.doctor.MachineFiles;
 import dev.steppe.load.LoadOptions.Pace;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.IdleChoice;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.RegionServer;
-import dev.steppe.server.ServerConfig;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.state.StateView;
 import dev.steppe.workload.BatchJobGenerator;
 import dev.steppe.workload.FleetGenerator;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -45,8 +43,6 @@ final class LoadRun {
     /** Without progress and without pending evaluations for this long, nothing more will be placed. */
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    private static final long HEARTBEAT_MS = 30_000;
-
     private final LoadOptions options;
     private final ServerWorld world;
     private final StageRecorder recorder;
@@ -64,18 +60,12 @@ final class LoadRun {
     /** Runs the test; a fault says in one sentence which step did not complete. */
     LoadReport run() throws OperatingFault {
         LoadOptions.Servers servers = options.servers();
-        FederationConfig config = new FederationConfig(
+        long heartbeatMs = options.clients() == LoadOptions.Clients.NONE ? 0 : ServerDefaults.NODE_HEARTBEAT_MS;
+        FederationConfig config = FederationConfig.ofAgents(
                 List.of(REGION),
                 servers.replicas(),
                 options.directory(),
-                RaftConfig.Timing.DEFAULT,
-                new ServerConfig.Work(
-                        servers.layout(),
-                        IdleChoice.BACK_OFF,
-                        servers.planners(),
-                        options.clients() == LoadOptions.Clients.NONE ? 0 : HEARTBEAT_MS),
-                new TreeMap<>(),
-                RaftConfig.Limits.DEFAULT);
+                ServerDefaults.work(servers.planners(), servers.layout(), heartbeatMs));
         try (Federation federation = Federation.start(config, world, (region, view) -> {})) {
             List<Node> nodes = new FleetGenerator(options.seed(), FleetGenerator.DENSE).nodes(options.nodes());
             GatewayClient nodeClient = federation.client(REGION, "machines", PATIENCE_MS);

@@ -33,6 +33,7 @@ final class LauncherTest {
     private Path jar = SOURCE;
     private Path java = SOURCE;
     private String javaOptions = "";
+    private String classPath = "";
 
     @BeforeEach
     void install() throws IOException {
@@ -71,6 +72,7 @@ final class LauncherTest {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().put("STEPPE_JAVA_OPTIONS", javaOptions);
+        builder.environment().put("STEPPE_CLASS_PATH", classPath);
         int exitCode = builder.start().waitFor();
         assertEquals("", Files.readString(err));
         assertEquals(0, exitCode);
@@ -126,14 +128,21 @@ final class LauncherTest {
     }
 
     @Test
-    void measuresLatencyWithoutThePausesOfG1() throws Exception {
-        assertTrue(print("load", "--rate", "100", "--help").contains("--ramp"));
+    void givesALoadTestTheFlagsOfAnAgent() throws Exception {
         writeProgram(java, "echo \"$@\"");
-        for (String arrivals : List.of("--profile steady", "--rate=500", "--ramp 100:900", "--arrivals jobs.csv")) {
-            String flags = print(("load " + arrivals).split(" "));
-            assertTrue(flags.contains("-XX:+UseZGC") && !flags.contains("G1GC"), flags);
+        String flags = print("agent").replace(" agent\n", "");
+        for (String command : List.of("agent --dev", "load", "load --profile steady", "load --ramp 100:900")) {
+            assertEquals(flags + " " + command + "\n", print(command.split(" ")));
         }
-        assertTrue(print("load", "--profile", "c1m").contains("-XX:+UseG1GC"));
+    }
+
+    @Test
+    void putsPluginsAfterItsOwnJar() throws Exception {
+        classPath = "/opt/plugins/*:/srv/a b.jar";
+        assertPrintsOnlyItsVersion();
+        writeProgram(java, "printf '%s\\n' \"$@\"");
+        List<String> words = print("agent").lines().toList();
+        assertEquals(jar.toRealPath() + ":" + classPath, words.get(words.indexOf("-cp") + 1));
     }
 
     /** A load test without the second compiler would measure the first one. */

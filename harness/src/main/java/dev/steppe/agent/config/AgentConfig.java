@@ -1,5 +1,6 @@
 package dev.steppe.agent.config;
 
+import dev.steppe.api.WatcherConfig;
 import dev.steppe.model.job.Resources;
 import dev.steppe.transport.tls.TlsConfig;
 import java.nio.file.Path;
@@ -50,6 +51,8 @@ public record AgentConfig(
      * @param others the other regions, by name
      * @param variablesKeyFile the keys of the region's variables; null for the usual file in the data directory
      * @param isJoining whether it was added to a region that runs; {@code members} are then those of now, and itself
+     * @param plannerCount planners that run in parallel while this server leads
+     * @param watcher the plugin that rolls jobs out over regions
      */
     public record Server(
             int id,
@@ -57,7 +60,9 @@ public record AgentConfig(
             Listening listening,
             SortedMap<String, OtherRegion> others,
             @Nullable Path variablesKeyFile,
-            boolean isJoining) {
+            boolean isJoining,
+            int plannerCount,
+            WatcherConfig watcher) {
         /** Takes ordered copies. */
         public Server {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));

@@ -7,7 +7,9 @@ import dev.steppe.agent.config.AgentConfig.OtherRegion;
 import dev.steppe.agent.config.AgentConfig.PortRange;
 import dev.steppe.agent.config.AgentConfig.Server;
 import dev.steppe.agent.log.AgentLog;
+import dev.steppe.api.WatcherConfig;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.hcl.HclDocument;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
@@ -35,6 +37,7 @@ public final class AgentConfigReader {
     private static final int PORT_MAX = 65_535;
     private static final int VOTERS_MAX = 7;
     private static final int MEMBER_MAX = 127;
+    private static final int PLANNERS_MAX = 64;
     private static final int ANY = Integer.MAX_VALUE;
     private static final int CONNECTIONS_MAX = 1_000_000;
     private static final String MEMBERS = "members";
@@ -232,6 +235,9 @@ public final class AgentConfigReader {
         SortedMap<String, OtherRegion> others = others(region);
         String keyFile = section.text("variables_key_file", "");
         boolean isJoining = section.flag("joins", false);
+        int plannerCount = section.whole("num_schedulers", 1, PLANNERS_MAX, ServerDefaults.planners());
+        WatcherConfig watcher =
+                new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
         if (!isEnabled) {
             return null;
         }
@@ -257,7 +263,15 @@ public final class AgentConfigReader {
                     "does not fit to server.members, where this server has " + own + " and the port after it");
         }
         Listening listening = new Listening(bound("ports.rpc", rpcPort), bound("ports.serf", serfPort));
-        return new Server(id, members, listening, others, keyFile.isEmpty() ? null : Path.of(keyFile), isJoining);
+        return new Server(
+                id,
+                members,
+                listening,
+                others,
+                keyFile.isEmpty() ? null : Path.of(keyFile),
+                isJoining,
+                plannerCount,
+                watcher);
     }
 
     private SortedMap<Integer, HostAddress> members(ConfigSection section) {

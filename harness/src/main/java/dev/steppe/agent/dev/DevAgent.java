@@ -9,21 +9,19 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
 import dev.steppe.cluster.GatewayClient;
+import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.cluster.SimulatedFleet;
-import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.IdleChoice;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.RegionServer;
-import dev.steppe.server.ServerConfig;
 import dev.steppe.server.ServerWorld;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,7 +38,6 @@ public final class DevAgent implements AutoCloseable {
     private static final long POLL_NS = 2_000_000;
     private static final long SYNC_MS = 20;
     private static final long BEAT_MS = 2_000;
-    private static final long HEARTBEAT_MS = 20_000;
 
     private final Federation federation;
     private final ServerWorld world;
@@ -56,13 +53,8 @@ public final class DevAgent implements AutoCloseable {
 
     /** Starts everything; returns when every region can take requests. */
     public static DevAgent start(DevOptions options, ServerWorld world) throws OperatingFault {
-        FederationConfig config = new FederationConfig(
-                options.regions(),
-                1,
-                options.directory(),
-                RaftConfig.Timing.DEFAULT,
-                new ServerConfig.Work(ThreadLayout.SHARED, IdleChoice.BACK_OFF, 1, HEARTBEAT_MS),
-                new TreeMap<>());
+        FederationConfig config = FederationConfig.ofAgents(
+                options.regions(), 1, options.directory(), ServerDefaults.work(ServerDefaults.planners()));
         ViewRelay views = new ViewRelay();
         DevAgent agent = new DevAgent(
                 Federation.start(config, world.with(new TaskVariables(keys(options))), views::onView), world);

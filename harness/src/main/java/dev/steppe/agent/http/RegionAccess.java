@@ -68,9 +68,9 @@ public interface RegionAccess {
         return status().leaderId() >= 0;
     }
 
-    /** How many planners this server runs while it leads. */
+    /** How many planners this server runs while it leads; 0 if this agent is no server. */
     default int planners() {
-        return 1;
+        return 0;
     }
 
     /** Where agents have this API. */

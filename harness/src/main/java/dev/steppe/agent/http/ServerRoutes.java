@@ -116,7 +116,9 @@ final class ServerRoutes {
         config.putObject("Version").put("Version", API_VERSION);
         config.putObject("ACL").put("Enabled", false);
         config.putObject("UI").put("Enabled", false).put("ShowCLIHints", false); // There is no web page to point to.
-        config.putObject("Server").put("Enabled", true);
+        config.putObject("Server")
+                .put("Enabled", true)
+                .put("NumSchedulers", region.access().planners());
         List<NodeClient> clients = region.access().clients();
         config.putObject("Client").put("Enabled", !clients.isEmpty());
         node.set("member", ServerMembers.own(region));

@@ -100,6 +100,11 @@ public final class ServerAccess implements RegionAccess {
     }
 
     @Override
+    public int planners() {
+        return server.plannerCount();
+    }
+
+    @Override
     public RaftStatus status() {
         return server.status();
     }

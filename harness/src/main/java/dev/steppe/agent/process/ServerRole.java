@@ -8,10 +8,9 @@ import dev.steppe.agent.http.RegionAccess.Places;
 import dev.steppe.agent.variable.TaskVariables;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftConfig;
-import dev.steppe.runtime.IdleChoice;
-import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerConfig;
 import dev.steppe.server.ServerConfig.RegionLane;
@@ -33,15 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class ServerRole implements AutoCloseable {
     /** Equal for all regions that know each other, and for their clients. */
     static final long FEDERATION_ID = 1;
-
-    private static final int PLANNERS = 1;
-    private static final long HEARTBEAT_MS = 10_000;
-
-    /** A follower learns from a heartbeat that an entry is committed, and answers its own requests only then. */
-    private static final RaftConfig.Timing TIMING = new RaftConfig.Timing(20, 1_000, 2_000);
-
-    /** Two segments are always in memory, and written before the first start of a server. */
-    private static final RaftConfig.Limits LIMITS = new RaftConfig.Limits(16 << 20, 1 << 20, 4 << 20, 8 << 20);
 
     private final AgentConfig config;
     private final TcpLoops raftLoops;
@@ -89,8 +79,8 @@ final class ServerRole implements AutoCloseable {
                 config.region(),
                 own.id(),
                 members,
-                TIMING,
-                LIMITS,
+                ServerDefaults.TIMING,
+                ServerDefaults.LIMITS,
                 own.isJoining() ? options.joining() : options);
         List<RegionLane> lanes = new ArrayList<>();
         lanes.add(new RegionLane(config.region(), List.of()));
@@ -99,12 +89,9 @@ final class ServerRole implements AutoCloseable {
                 raft,
                 config.directory().resolve("server"),
                 new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes),
-                new ServerConfig.Work(
-                        ThreadLayout.forProcessors(Runtime.getRuntime().availableProcessors()),
-                        IdleChoice.BACK_OFF,
-                        PLANNERS,
-                        HEARTBEAT_MS),
-                new TreeMap<>());
+                ServerDefaults.work(own.plannerCount()),
+                own.watcher().settings(),
+                own.watcher().name());
     }
 
     private static List<ServerLane> lanesOf(Map<Integer, HostAddress> members) {
