@@ -53,6 +53,7 @@
     <!-- Libraries -->
     <agrona.version>2.6.0</agrona.version>
     <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <fastcsv.version>4.3.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -95,6 +96,8 @@
     <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</steppe.test.jvm>
     <!-- JVMs that run the tests of a module at once; more than two, since many tests wait for other processes. -->
     <steppe.test.forks>3</steppe.test.forks>
+    <!-- A test without a @Timeout of its own fails after this time, with a dump of all threads. -->
+    <steppe.test.timeout>10m</steppe.test.timeout>
     <!-- Some classes run after the others, in a JVM of their own. Tests chosen by -Dtest would run there again. -->
     <skipTests>false</skipTests>
     <steppe.test.apart.skip>${skipTests}</steppe.test.apart.skip>
@@ -231,6 +234,12 @@
         <scope>test</scope>
       </dependency>
       <dependency>
+        <groupId>org.awaitility</groupId>
+        <artifactId>awaitility</artifactId>
+        <version>${awaitility.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer-junit</artifactId>
         <version>${jazzer.version}</version>
@@ -258,6 +267,11 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -479,6 +493,8 @@
             </excludedEnvironmentVariables>
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-${surefire.forkNumber}.db</jqwik.database>
+              <junit.jupiter.execution.timeout.default>${steppe.test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -488,7 +504,7 @@
           <version>3.6.1</version>
           <executions>
             <execution>
-              <!-- The checker of package tables and the reader of scheduling cases; each module compiles them into its own tests. -->
+              <!-- The checker of package tables, the reader of scheduling cases and the way to wait; each module compiles them into its own tests. -->
               <id>architecture-test-source</id>
               <phase>generate-test-sources</phase>
               <goals>
@@ -832,6 +848,7 @@
       <id>extended</id>
       <properties>
         <excludedGroups/>
+        <steppe.test.timeout>12h</steppe.test.timeout>
         <steppe.test.jvm/>
       </properties>
     </profile>

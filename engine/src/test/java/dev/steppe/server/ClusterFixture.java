@@ -6,28 +6,20 @@ import dev.steppe.api.Engine;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.Member;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.steppe.transport.tcp.PortReservations;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** Engines of one cluster on loopback, in this process; each with its own directory, ports and threads. */
 final class ClusterFixture implements AutoCloseable {
-    private static final int FIRST_PORT = 10_240;
-    /** Where the system takes the ports of outgoing connections from. */
-    private static final int END_PORT = 32_768;
-
     final List<Member> members = new ArrayList<>();
     final Map<Integer, Engine> engines = new TreeMap<>();
     private final Path directory;
     private final UnaryOperator<EngineConfig> options;
-    private final Random random = new Random();
 
     ClusterFixture(Path directory, UnaryOperator<EngineConfig> options) {
         this.directory = directory;
@@ -47,21 +39,8 @@ final class ClusterFixture implements AutoCloseable {
     }
 
     /** A member with two free ports in a row. */
-    Member newMember(int id) {
-        while (true) {
-            int port = FIRST_PORT + random.nextInt(END_PORT - FIRST_PORT);
-            if (isFree(port) && isFree(port + 1)) {
-                return new Member(id, "127.0.0.1", port);
-            }
-        }
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
+    Member newMember(int id) throws OperatingFault {
+        return new Member(id, "127.0.0.1", PortReservations.reserve(2));
     }
 
     EngineConfig config(int id) {

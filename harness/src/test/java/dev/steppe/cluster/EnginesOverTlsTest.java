@@ -7,11 +7,11 @@ import dev.steppe.api.Cluster;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
-import dev.steppe.base.OperatingFault;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.raft.api.Member;
 import dev.steppe.runtime.SystemClocks;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.transport.tls.CertificateMint;
 import dev.steppe.transport.tls.TlsConfig;
 import dev.steppe.transport.tls.TlsCredentials;
@@ -33,7 +33,7 @@ final class EnginesOverTlsTest {
         CertificateMint.Minted authority = CertificateMint.authority("steppe");
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            members.add(new Member(id, LoopbackPorts.HOST, twoPorts()));
+            members.add(new Member(id, LoopbackPorts.HOST, PortReservations.reserve(2)));
         }
         List<Engine> engines = new ArrayList<>();
         try {
@@ -62,15 +62,6 @@ final class EnginesOverTlsTest {
                             .count());
         } finally {
             engines.forEach(Engine::close);
-        }
-    }
-
-    private static int twoPorts() throws OperatingFault {
-        while (true) {
-            int port = LoopbackPorts.draw(1).get(0);
-            if (LoopbackPorts.areFree(port + 1, 1)) {
-                return port;
-            }
         }
     }
 }

@@ -3,8 +3,7 @@ package dev.steppe.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.base.OperatingFault;
-import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.transport.tcp.PortReservations;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,7 +21,7 @@ final class ControlPlaneTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
                         "-XX:TieredStopAtLevel=1",
-                        "-Dport=" + portsFrom(),
+                        "-Dport=" + PortReservations.reserve(8), // It uses the ports from 2 to 7 after this one.
                         "-cp",
                         System.getProperty("java.class.path"),
                         PROGRAM.toString())
@@ -47,16 +46,6 @@ final class ControlPlaneTest {
             assertEquals(0, program.waitFor());
         } finally {
             program.destroyForcibly();
-        }
-    }
-
-    /** The example uses the ports from 2 to 7 after this one. */
-    private static int portsFrom() throws OperatingFault {
-        while (true) {
-            int port = LoopbackPorts.draw(1).get(0);
-            if (LoopbackPorts.areFree(port + 2, 6)) {
-                return port;
-            }
         }
     }
 

@@ -1,9 +1,11 @@
 package dev.steppe.agent.dev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** A client of the API that knows nothing about the server but its address. */
@@ -64,13 +67,18 @@ public final class ApiClient {
         return reply.text().isEmpty() ? MAPPER.missingNode() : reply.json();
     }
 
-    /** Follows the object at {@code path} with held reads until it is as wanted. */
+    /** Follows the object at {@code path} with blocking queries until it is as wanted. */
     public JsonNode await(String path, Predicate<JsonNode> isWanted) throws IOException, InterruptedException {
-        String separator = path.contains("?") ? "&" : "?";
-        Reply reply = get(path);
-        while (reply.status() != 200 || !isWanted.test(reply.json())) {
-            reply = get(path + separator + "wait=10s&index=" + reply.index());
-        }
-        return reply.json();
+        String blocking = path + (path.contains("?") ? "&" : "?") + "wait=2s&index=";
+        AtomicReference<Reply> last = new AtomicReference<>();
+        Eventually.passes(() -> {
+            Reply before = last.get();
+            Reply reply = get(before == null || before.index() == 0 ? path : blocking + before.index());
+            last.set(reply);
+            assertTrue(
+                    reply.status() == 200 && isWanted.test(reply.json()),
+                    () -> "GET " + path + " is not as wanted: " + reply.status() + " " + reply.text());
+        });
+        return last.get().json();
     }
 }

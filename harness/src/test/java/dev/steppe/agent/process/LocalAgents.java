@@ -6,18 +6,17 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.cluster.LoopbackPorts;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.transport.tcp.PortReservations;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 
 /** Agents in this process, each configured by a file. */
 final class LocalAgents implements AutoCloseable {
-    private static final long POLL_NS = 2_000_000;
-
     private final Path directory;
     private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
     private final List<AgentProcess> agents = new ArrayList<>();
@@ -47,19 +46,13 @@ final class LocalAgents implements AutoCloseable {
 
     /** The API of an agent as soon as it takes requests. */
     static ApiClient ready(AgentProcess agent) {
-        while (!agent.isReady()) {
-            LockSupport.parkNanos(POLL_NS);
-        }
+        Eventually.holds("the agent at " + agent.address() + " is ready", agent::isReady);
         return new ApiClient(agent.address());
     }
 
     /** {@code count} free ports in a row. */
     static int firstOf(int count) throws OperatingFault {
-        int first = LoopbackPorts.draw(1).get(0);
-        while (!LoopbackPorts.areFree(first, count)) {
-            first = LoopbackPorts.draw(1).get(0);
-        }
-        return first;
+        return PortReservations.reserve(count);
     }
 
     /** Ends one of them now. */

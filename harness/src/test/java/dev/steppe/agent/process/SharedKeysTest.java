@@ -16,7 +16,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,8 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("campaign")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class SharedKeysTest {
-    private static final long POLL_NS = 2_000_000;
-
     @TempDir
     private Path directory;
 
@@ -67,21 +64,12 @@ final class SharedKeysTest {
         VariableKeys.create(keysOf(1));
         Files.copy(keysOf(1), keysOf(2), StandardCopyOption.COPY_ATTRIBUTES);
         VariableKeys.create(keysOf(3));
-        int first = LoopbackPorts.draw(1).get(0);
-        while (!LoopbackPorts.areFree(first, 6)) {
-            first = LoopbackPorts.draw(1).get(0);
-        }
+        int first = LocalAgents.firstOf(6);
         List<Integer> ports = LoopbackPorts.draw(3);
         for (int id = 1; id <= 3; id++) {
             start(id, ports.get(id - 1), first);
         }
-        List<ApiClient> clients = new ArrayList<>();
-        for (AgentProcess agent : agents) {
-            while (!agent.isReady()) {
-                LockSupport.parkNanos(POLL_NS);
-            }
-            clients.add(new ApiClient(agent.address()));
-        }
+        List<ApiClient> clients = agents.stream().map(LocalAgents::ready).toList();
         long index = 0;
         for (int round = 0; round < 4; round++) { // By turns, so that followers write as well.
             String body = "{\"Items\": {\"round\": \"" + round + "\"}}";

@@ -1,0 +1,52 @@
+package dev.steppe.waiting;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ThrowingRunnable;
+
+/**
+ * Polls on the calling thread until a condition holds; after the deadline the test fails with the last value seen. An
+ * exception of the probe fails the test at once. Wait only for a state that stays: a poll can miss a transient one.
+ */
+public final class Eventually {
+    /** Shorter than the timeouts of test classes, which cannot name the last value. */
+    private static final Duration DEADLINE = Duration.ofSeconds(50);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+    private Eventually() {}
+
+    /** The first value of {@code probe} that is wanted. */
+    public static <T> T value(Callable<T> probe, Predicate<? super T> isWanted) {
+        return polling().until(probe, isWanted);
+    }
+
+    /** Waits until {@code probe} returns {@code expected}. */
+    public static <T> void equal(T expected, Callable<? extends T> probe) {
+        passes(() -> assertEquals(expected, probe.call()));
+    }
+
+    /** Repeats {@code assertions} until none of them fails. */
+    public static void passes(ThrowingRunnable assertions) {
+        polling().untilAsserted(assertions);
+    }
+
+    /** Waits for a condition that has no value worth showing; {@code description} names it in the failure. */
+    public static void holds(String description, Callable<Boolean> condition) {
+        polling().alias(description).until(condition);
+    }
+
+    private static ConditionFactory polling() {
+        return Awaitility.await()
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(POLL_INTERVAL)
+                .atMost(DEADLINE);
+    }
+}
