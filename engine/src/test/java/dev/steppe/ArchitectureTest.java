@@ -37,6 +37,7 @@ final class ArchitectureTest {
                     model.placement  | DETERMINISTIC | model.job model.job.policy
                     model.retention  | DETERMINISTIC | model.placement
                     model.rollout    | DETERMINISTIC | model.job model.placement
+                    model.refusal    | DETERMINISTIC | model.placement
                     api              | IO            | model.* raft.api transport.tls
                     model.volume     | DETERMINISTIC | model.job model.placement
                     model.keyvalue   | DETERMINISTIC | model.job
@@ -51,9 +52,10 @@ final class ArchitectureTest {
                     reconcile        | DETERMINISTIC | model.*
                     verify           | DETERMINISTIC | model.* capacity feasible reconcile state state.proposal
                     applier          | DETERMINISTIC | model.* command state verify
-                    fsm              | DETERMINISTIC | model.* codec command raft.api.machine reconcile state verify
+                    fsm              | DETERMINISTIC | model.* codec command feasible raft.api.machine reconcile state verify
                     archive          | IO            | codec fsm model.placement model.retention raft.api.machine runtime
                     gateway          | DETERMINISTIC | model.* codec command transport
+                    access           | AGENT         | model.* command fsm gateway state
                     rank.score       | DETERMINISTIC | model.* capacity state state.table
                     rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
                     rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
@@ -62,7 +64,7 @@ final class ArchitectureTest {
                     region.spi       | API           | model.job model.rollout
                     region           | DETERMINISTIC | codec command model.job model.rollout region.spi state
                     server.planning  | IO            | applier model.job raft.node.flight
-                    leader           | AGENT         | model.* applier codec command feasible fsm gateway planner raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
+                    leader           | AGENT         | model.* access applier codec command feasible fsm gateway planner raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
                     multiregion      | DETERMINISTIC | model.* region.spi
                     server           | IO            | *
                     """);

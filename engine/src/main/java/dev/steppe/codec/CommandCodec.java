@@ -1,8 +1,6 @@
 package dev.steppe.codec;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.CommitPlans;
-import dev.steppe.command.Command.SubmitJobs;
 import dev.steppe.command.sbe.CommitPlansDecoder;
 import dev.steppe.command.sbe.CompactPlansDecoder;
 import dev.steppe.command.sbe.SubmitJobsDecoder;
@@ -16,10 +14,10 @@ import org.agrona.MutableDirectBuffer;
  * Owned by one thread.
  */
 public final class CommandCodec {
-    private final CommandWriter writer = new CommandWriter();
     private final PlanCodec plans = new PlanCodec();
     private final SubmissionsCodec submissions = new SubmissionsCodec();
     private final CompactPlanCodec compactPlans = new CompactPlanCodec(plans);
+    private final CommandWriter writer = new CommandWriter(plans, compactPlans, submissions);
     private final WireCursor cursor = new WireCursor();
     private final JobCodec jobs = new JobCodec();
 
@@ -30,14 +28,7 @@ public final class CommandCodec {
      * proposers prevent them.
      */
     public int encode(Command command, MutableDirectBuffer buffer, int offset) {
-        if (command instanceof CommitPlans commit) {
-            return CompactPlanCodec.isFor(commit)
-                    ? compactPlans.encode(commit, buffer, offset)
-                    : plans.encode(commit, buffer, offset);
-        }
-        return command instanceof SubmitJobs submit
-                ? submissions.encode(submit, buffer, offset)
-                : writer.encode(command, buffer, offset);
+        return CommandFormats.of(command).encode(writer, command, buffer, offset) - offset;
     }
 
     /** {@link JobCodec#specHash}, faster for the jobs of the command that was read last. */

@@ -228,7 +228,7 @@ final class CommandReader {
     private static Command rareCommand(WireCursor cursor, DirectBuffer buffer, int offset) throws MalformedBytes {
         RareCommandDecoder message = new RareCommandDecoder()
                 .wrapAndApplyHeader(buffer, offset, cursor.block(RareCommandDecoder.BLOCK_LENGTH));
-        Command command = cursor.value(message, OperatorCommandCodec.FORM);
+        Command command = cursor.value(message, CommandFormats.RARE);
         cursor.end(message);
         return command;
     }

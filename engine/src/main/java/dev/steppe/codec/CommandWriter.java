@@ -2,6 +2,7 @@ package dev.steppe.codec;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.Collect;
+import dev.steppe.command.Command.CommitPlans;
 import dev.steppe.command.Command.ConcludeEvaluations;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.Command.CreateEvaluations;
@@ -16,6 +17,7 @@ import dev.steppe.command.Command.SetNodeStatus;
 import dev.steppe.command.Command.StageJob;
 import dev.steppe.command.Command.StopJob;
 import dev.steppe.command.Command.SubmitJob;
+import dev.steppe.command.Command.SubmitJobs;
 import dev.steppe.command.sbe.ConcludeEvaluationsEncoder;
 import dev.steppe.command.sbe.ConcludeEvaluationsEncoder.ConclusionsEncoder;
 import dev.steppe.command.sbe.CreateEvaluationsEncoder;
@@ -38,56 +40,50 @@ import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Writes every command except plans. Each method returns the end of its message. */
+/** Writes the SBE messages of commands. Each method returns the end of its message. */
 final class CommandWriter {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final TextListWriter writer = new TextListWriter();
     private final ExpandableArrayBuffer nested = new ExpandableArrayBuffer();
     private final WireWriter values = new WireWriter(nested);
+    private final PlanCodec plans;
+    private final CompactPlanCodec compactPlans;
+    private final SubmissionsCodec submissions;
 
-    /** Writes {@code command}; returns the number of bytes. */
-    int encode(Command command, MutableDirectBuffer buffer, int offset) {
-        return put(command, buffer, offset) - offset;
+    CommandWriter(PlanCodec plans, CompactPlanCodec compactPlans, SubmissionsCodec submissions) {
+        this.plans = plans;
+        this.compactPlans = compactPlans;
+        this.submissions = submissions;
     }
 
-    private int put(Command command, MutableDirectBuffer buffer, int offset) {
-        if (command instanceof RegisterNodes one) {
-            return registerNodes(one, buffer, offset);
-        } else if (command instanceof SetNodeStatus one) {
-            return setNodeStatus(one, buffer, offset);
-        } else if (command instanceof SubmitJob one) {
-            return submitJob(one, buffer, offset);
-        } else if (command instanceof StopJob one) {
-            return stopJob(one, buffer, offset);
-        } else if (command instanceof CreateEvaluations one) {
-            return createEvaluations(one, buffer, offset);
-        } else if (command instanceof ConcludeEvaluations one) {
-            return concludeEvaluations(one, buffer, offset);
-        } else if (command instanceof ReportAllocations one) {
-            return reportAllocations(one, buffer, offset);
-        } else if (command instanceof FailDeployment one) {
-            return failDeployment(one, buffer, offset);
-        } else if (command instanceof RefreshStall one) {
-            return refreshStall(one, buffer, offset);
-        } else if (command instanceof StageJob one) {
-            return stageJob(one, buffer, offset);
-        } else if (command instanceof MoveRollout one) {
-            return moveRollout(one, buffer, offset);
-        } else if (command instanceof Collect one) {
-            return CollectCodec.encode(one, buffer, offset);
-        }
+    int commitPlans(CommitPlans command, MutableDirectBuffer buffer, int offset) {
+        return offset
+                + (CompactPlanCodec.isFor(command)
+                        ? compactPlans.encode(command, buffer, offset)
+                        : plans.encode(command, buffer, offset));
+    }
+
+    int submitJobs(SubmitJobs command, MutableDirectBuffer buffer, int offset) {
+        return offset + submissions.encode(command, buffer, offset);
+    }
+
+    int collect(Collect command, MutableDirectBuffer buffer, int offset) {
+        return CollectCodec.encode(command, buffer, offset);
+    }
+
+    int rare(Command command, MutableDirectBuffer buffer, int offset) {
         RareCommandEncoder message = new RareCommandEncoder().wrapAndApplyHeader(buffer, offset, header);
-        message.putCommand(nested, 0, nest(OperatorCommandCodec.FORM, command));
+        message.putCommand(nested, 0, nest(CommandFormats.RARE, command));
         return message.limit();
     }
 
-    private int registerNodes(RegisterNodes command, MutableDirectBuffer buffer, int offset) {
+    int registerNodes(RegisterNodes command, MutableDirectBuffer buffer, int offset) {
         RegisterNodesEncoder message = new RegisterNodesEncoder().wrapAndApplyHeader(buffer, offset, header);
         message.putNodes(nested, 0, nest(NodeCodecs.NODES, command.nodes()));
         return message.limit();
     }
 
-    private int setNodeStatus(SetNodeStatus command, MutableDirectBuffer buffer, int offset) {
+    int setNodeStatus(SetNodeStatus command, MutableDirectBuffer buffer, int offset) {
         SetNodeStatusEncoder message = new SetNodeStatusEncoder()
                 .wrapAndApplyHeader(buffer, offset, header)
                 .status(EnumCodec.NODE_STATUS.code(command.status()));
@@ -96,7 +92,7 @@ final class CommandWriter {
         return message.limit();
     }
 
-    private int submitJob(SubmitJob command, MutableDirectBuffer buffer, int offset) {
+    int submitJob(SubmitJob command, MutableDirectBuffer buffer, int offset) {
         SubmitJobEncoder message = new SubmitJobEncoder()
                 .wrapAndApplyHeader(buffer, offset, header)
                 .checkIndex(command.checkIndex())
@@ -105,7 +101,7 @@ final class CommandWriter {
         return message.limit();
     }
 
-    private int stopJob(StopJob command, MutableDirectBuffer buffer, int offset) {
+    int stopJob(StopJob command, MutableDirectBuffer buffer, int offset) {
         return new StopJobEncoder()
                 .wrapAndApplyHeader(buffer, offset, header)
                 .jobNamespace(command.job().namespace())
@@ -113,7 +109,7 @@ final class CommandWriter {
                 .limit();
     }
 
-    private int createEvaluations(CreateEvaluations command, MutableDirectBuffer buffer, int offset) {
+    int createEvaluations(CreateEvaluations command, MutableDirectBuffer buffer, int offset) {
         CreateEvaluationsEncoder message = new CreateEvaluationsEncoder().wrapAndApplyHeader(buffer, offset, header);
         AskedEncoder rows =
                 message.askedCount(WireCursor.rowCount(command.asked().size()));
@@ -128,7 +124,7 @@ final class CommandWriter {
         return message.limit();
     }
 
-    private int concludeEvaluations(ConcludeEvaluations command, MutableDirectBuffer buffer, int offset) {
+    int concludeEvaluations(ConcludeEvaluations command, MutableDirectBuffer buffer, int offset) {
         ConcludeEvaluationsEncoder message = new ConcludeEvaluationsEncoder()
                 .wrapAndApplyHeader(buffer, offset, header)
                 .term(command.term());
@@ -146,7 +142,7 @@ final class CommandWriter {
         return message.limit();
     }
 
-    private int reportAllocations(ReportAllocations command, MutableDirectBuffer buffer, int offset) {
+    int reportAllocations(ReportAllocations command, MutableDirectBuffer buffer, int offset) {
         ReportAllocationsEncoder message = new ReportAllocationsEncoder().wrapAndApplyHeader(buffer, offset, header);
         ReportsEncoder rows =
                 message.reportsCount(WireCursor.rowCount(command.reports().size()));
@@ -164,7 +160,7 @@ final class CommandWriter {
         return message.limit();
     }
 
-    private int failDeployment(FailDeployment command, MutableDirectBuffer buffer, int offset) {
+    int failDeployment(FailDeployment command, MutableDirectBuffer buffer, int offset) {
         return new FailDeploymentEncoder()
                 .wrapAndApplyHeader(buffer, offset, header)
                 .deploymentId(command.deploymentId())
@@ -173,7 +169,7 @@ final class CommandWriter {
                 .limit();
     }
 
-    private int refreshStall(RefreshStall command, MutableDirectBuffer buffer, int offset) {
+    int refreshStall(RefreshStall command, MutableDirectBuffer buffer, int offset) {
         return new RefreshStallEncoder()
                 .wrapAndApplyHeader(buffer, offset, header)
                 .rolloutId(command.rolloutId())
@@ -182,7 +178,7 @@ final class CommandWriter {
                 .limit();
     }
 
-    private int stageJob(StageJob command, MutableDirectBuffer buffer, int offset) {
+    int stageJob(StageJob command, MutableDirectBuffer buffer, int offset) {
         RolloutMembership membership = command.membership();
         StageJobEncoder message = new StageJobEncoder()
                 .wrapAndApplyHeader(buffer, offset, header)
@@ -201,7 +197,7 @@ final class CommandWriter {
         return message.limit();
     }
 
-    private int moveRollout(MoveRollout command, MutableDirectBuffer buffer, int offset) {
+    int moveRollout(MoveRollout command, MutableDirectBuffer buffer, int offset) {
         return new MoveRolloutEncoder()
                 .wrapAndApplyHeader(buffer, offset, header)
                 .jobVersion(command.version())

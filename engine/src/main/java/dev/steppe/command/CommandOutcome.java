@@ -1,5 +1,6 @@
 package dev.steppe.command;
 
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.VerbOutcome;
 import java.util.List;
@@ -85,10 +86,55 @@ public sealed interface CommandOutcome {
     /**
      * Nothing changed.
      *
-     * @param code why, for programs
-     * @param sentence what is wrong, where, and what to do; for people
+     * @param code the category of the refusal
      */
-    record Refused(long index, Code code, String sentence) implements CommandOutcome {
+    record Refused(long index, Code code, Refusal refusal) implements CommandOutcome {
+        /** In the category of its code. */
+        public Refused(long index, Refusal refusal) {
+            this(index, codeOf(refusal), refusal);
+        }
+
+        /** A refusal of which only the category and the message are known. */
+        public Refused(long index, Code code, String sentence) {
+            this(index, code, Refusal.ofMessage(sentence));
+        }
+
+        /** The message of the refusal. */
+        public String sentence() {
+            return refusal.message();
+        }
+
+        /** Compares messages, so that it does not matter which constructor was used. */
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Refused that
+                    && index == that.index
+                    && code == that.code
+                    && sentence().equals(that.sentence());
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Long.hashCode(index) + sentence().hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return "Refused[index=" + index + ", code=" + code + ", sentence=" + sentence() + "]";
+        }
+
+        private static Code codeOf(Refusal refusal) {
+            return switch (refusal.code().category()) {
+                case INVALID_JOB -> Code.INVALID_JOB;
+                case INVALID_NODE -> Code.INVALID_NODE;
+                case INDEX_CONFLICT -> Code.INDEX_CONFLICT;
+                case VERSION_TOO_LOW -> Code.VERSION_TOO_LOW;
+                case NOT_FOUND -> Code.NOT_FOUND;
+                case STALE_TERM -> Code.STALE_TERM;
+                case WRONG_STATE, INVALID_REQUEST, FORBIDDEN -> Code.WRONG_STATE;
+            };
+        }
+
         /** Why a command changed nothing. */
         public enum Code {
             /** The job breaks a rule; the sentence names the field. */

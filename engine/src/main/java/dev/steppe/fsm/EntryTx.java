@@ -10,6 +10,8 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.raft.api.machine.EntryPosition;
@@ -199,6 +201,16 @@ final class EntryTx {
     /** A refusal, which changes nothing. */
     CommandOutcome refused(Code code, String sentence) {
         return new CommandOutcome.Refused(index, code, sentence);
+    }
+
+    /** A refusal, which changes nothing; see {@link Refusal#of}. */
+    CommandOutcome refused(RefusalCode code, Object... arguments) {
+        return refused(Refusal.of(code, arguments));
+    }
+
+    /** A refusal, which changes nothing. */
+    CommandOutcome refused(Refusal refusal) {
+        return new CommandOutcome.Refused(index, refusal);
     }
 
     /** A successful outcome without details. */

@@ -8,10 +8,12 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.rollout.RolloutReport;
 import dev.steppe.model.rollout.RolloutVerb;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /** A message between a client and a server. */
 public sealed interface GatewayMessage {
@@ -30,8 +32,8 @@ public sealed interface GatewayMessage {
     /**
      * Proposes a command. Answered {@link Accepted} when applied.
      *
-     * <p>Clients may propose {@link Command.OfClient}, and the server's own process also {@link Command.OfOperator}.
-     * All others are refused; jobs are submitted with {@link Submit}.
+     * <p>Refused unless the sender has the {@link dev.steppe.command.Role} of the command. Jobs are submitted with
+     * {@link Submit}.
      */
     record Propose(long requestId, Command command) implements Ask {
         /** Refuses null. */
@@ -265,8 +267,36 @@ public sealed interface GatewayMessage {
         }
     }
 
-    /** Nothing changed; the sentence names what is wrong, where, and what to do. */
-    record Refused(long requestId, String sentence) implements Answer {}
+    /** Nothing changed. */
+    record Refused(long requestId, Refusal refusal) implements Answer {
+        /** A refusal of which only the message is known. */
+        public Refused(long requestId, String sentence) {
+            this(requestId, Refusal.ofMessage(sentence));
+        }
+
+        /** The message of the refusal. */
+        public String sentence() {
+            return refusal.message();
+        }
+
+        /** Compares messages, so that it does not matter which constructor was used. */
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Refused that
+                    && requestId == that.requestId
+                    && sentence().equals(that.sentence());
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Long.hashCode(requestId) + sentence().hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return "Refused[requestId=" + requestId + ", sentence=" + sentence() + "]";
+        }
+    }
 
     /**
      * Nothing changed, because the condition of a write did not hold ({@link Command.WriteKeyValues}).

@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.feasible.StartOrder;
+import dev.steppe.fsm.CommandRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
@@ -12,6 +13,7 @@ import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,8 +29,8 @@ final class Assignments {
 
     /** All that should run on these nodes. */
     static Answer of(long requestId, List<String> nodeIds, StateView view) {
-        String refusal = RequestValidator.nodes(nodeIds);
-        if (!refusal.isEmpty()) {
+        Refusal refusal = CommandRules.nodeIds(nodeIds);
+        if (refusal != null) {
             return new Refused(requestId, refusal);
         }
         List<Assignment> assignments = new ArrayList<>();
@@ -47,8 +49,8 @@ final class Assignments {
 
     /** All that should run on a node; {@code delayed} receives what has to wait until other allocations have ended. */
     static Answer of(long requestId, String nodeId, StateView view, Collection<AllocationId> delayed) {
-        String refusal = RequestValidator.nodes(List.of(nodeId));
-        if (!refusal.isEmpty()) {
+        Refusal refusal = CommandRules.nodeIds(List.of(nodeId));
+        if (refusal != null) {
             return new Refused(requestId, refusal);
         }
         List<Assignment> assignments = new ArrayList<>();

@@ -1,5 +1,7 @@
 package dev.steppe.leader;
 
+import dev.steppe.access.Authorizer;
+import dev.steppe.access.Principal;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -8,6 +10,7 @@ import dev.steppe.gateway.LeaderRequests;
 import dev.steppe.gateway.LinkEvent;
 import dev.steppe.gateway.VariableReader;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
@@ -42,7 +45,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final SettledJobs settled = new SettledJobs();
     private final SeenAnswers seenAnswers = new SeenAnswers();
     private final NodeWatches nodeWatches = new NodeWatches();
-    private final NodeOwners nodeOwners = new NodeOwners();
+    private final Authorizer authorizer = new Authorizer();
     private final GroupRequests group;
     private VariableRequests variables;
     private MemberLinks members = MemberLinks.NONE;
@@ -172,18 +175,15 @@ public final class LeaderAgent implements WakeableAgent {
     void onRequest(LeaderMessage.Request request) {
         Consumer<Answer> answered = request.answered();
         long requestId = request.ask().requestId();
-        if (request.ask() instanceof GatewayMessage.FindServers) {
-            answered.accept(new GatewayMessage.Servers(requestId, leaderId, members.places()));
-            return;
-        }
-        if (!leading) {
+        if (!leading && !(request.ask() instanceof GatewayMessage.FindServers)) {
             answered.accept(new GatewayMessage.NotLeader(requestId, leaderId));
             return;
         }
-        String refusal =
-                request.clientId() == 0 ? "" : nodeOwners.refusal(request.ask(), request.clientId(), published.get());
-        if (!refusal.isEmpty()) {
+        Refusal refusal = authorizer.authorize(request.principal(), request.ask(), published.get());
+        if (refusal != null) {
             answered.accept(new GatewayMessage.Refused(requestId, refusal));
+        } else if (request.ask() instanceof GatewayMessage.FindServers) {
+            answered.accept(new GatewayMessage.Servers(requestId, leaderId, members.places()));
         } else if (request.ask() instanceof GatewayMessage.Watch watch) {
             nodeWatches.add(watch, answered, seen, raft.logTimeMs());
         } else if (request.ask() instanceof GatewayMessage.WatchVariables watch) {
@@ -192,10 +192,6 @@ public final class LeaderAgent implements WakeableAgent {
             variables.handle(read, request, published.get());
         } else if (!(request.ask() instanceof GatewayMessage.OfServer ask)) {
             handler.handle(request, published.get(), levelUpgrade.level());
-        } else if (request.isRemote()) {
-            answered.accept(new GatewayMessage.Refused(
-                    requestId,
-                    "a client may not send " + ask.getClass().getSimpleName() + ": only servers of the region may"));
         } else if (ask instanceof GatewayMessage.ChangeMembers change) {
             group.change(change, answered);
         } else if (ask instanceof GatewayMessage.DeleteEvaluations delete) {
@@ -325,7 +321,7 @@ public final class LeaderAgent implements WakeableAgent {
         public boolean handle(Ask ask, Consumer<Answer> answered) {
             boolean isHere = leading;
             if (isHere) {
-                onRequest(new LeaderMessage.Request(ask, false, answered));
+                onRequest(new LeaderMessage.Request(ask, Principal.SERVER, answered));
             }
             return isHere;
         }

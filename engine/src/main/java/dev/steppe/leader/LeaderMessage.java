@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.access.Principal;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -113,16 +114,26 @@ public sealed interface LeaderMessage {
 
     // From clients and the embedder.
 
-    /**
-     * A request to this server; {@code answered} is called once. A remote client may propose fewer commands than the
-     * process or another server of the region.
-     *
-     * @param clientId the client that the sender's certificate names; 0 for others, who may speak for every node
-     */
-    record Request(Ask ask, boolean isRemote, long clientId, Consumer<Answer> answered) implements External {
+    /** A request of {@code principal} to this server; {@code answered} is called once, on the leader agent. */
+    record Request(Ask ask, Principal principal, Consumer<Answer> answered) implements External {
+        /** A request of this process, or of a client that may also own jobs; {@code clientId} 0 = no certificate. */
+        public Request(Ask ask, boolean isRemote, long clientId, Consumer<Answer> answered) {
+            this(ask, isRemote ? Principal.client(clientId) : Principal.SERVER, answered);
+        }
+
         /** A request without a certificate. */
         public Request(Ask ask, boolean isRemote, Consumer<Answer> answered) {
             this(ask, isRemote, 0, answered);
+        }
+
+        /** Whether a client sent the request, not a server of the region. */
+        public boolean isRemote() {
+            return principal.kind() != Principal.Kind.SERVER;
+        }
+
+        /** See {@link Principal#clientId()}. */
+        public long clientId() {
+            return principal.clientId();
         }
 
         @Override

@@ -6,6 +6,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.NodesReported;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
+import dev.steppe.model.config.ApplyRule;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +24,8 @@ final class ReportQueue {
     private static final int ROW_BYTES = 64;
 
     /** Any command with the reports of several nodes. */
-    private static final ReportNodes SEVERAL = new ReportNodes(List.of());
-
     private final Proposals proposals;
+
     private final LeaderTasks tasks;
     private final int bytesMax;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -64,7 +64,7 @@ final class ReportQueue {
     int doWork(int level) {
         int proposedCount = 0;
         while (!waiting.isEmpty() && !isProposed) {
-            isProposed = RequestValidator.tooNew(SEVERAL, level).isEmpty();
+            isProposed = ApplyRule.REPORTS_SHARE_ENTRIES.holdsAt(level);
             List<Waiting> batch = next(isProposed ? bytesMax : 0);
             proposedCount += batch.size();
             propose(batch);

@@ -1,8 +1,9 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.CommandRules;
+import dev.steppe.fsm.CommandTable;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -10,11 +11,7 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -88,12 +85,7 @@ public final class RequestHandler {
         } else if (ask instanceof GatewayMessage.Steer steer) {
             steer(steer, view, answered);
         } else if (ask instanceof GatewayMessage.Propose propose) {
-            String refusal = RequestValidator.tooNew(propose.command(), level);
-            if (refusal.isEmpty()) {
-                propose(propose, request.isRemote(), view, answered);
-            } else {
-                answered.accept(new Refused(ask.requestId(), refusal));
-            }
+            propose(propose, request.isRemote(), view, level, answered);
         }
     }
 
@@ -129,7 +121,7 @@ public final class RequestHandler {
         List<String> unregistered = unregistered(beat.nodeIds(), view);
         return unregistered.isEmpty()
                 ? new Accepted(beat.requestId(), 0, -1)
-                : new Refused(beat.requestId(), RequestValidator.notRegistered(unregistered));
+                : new Refused(beat.requestId(), CommandRules.notRegistered(unregistered));
     }
 
     private List<String> unregistered(List<String> nodeIds, StateView view) {
@@ -144,8 +136,8 @@ public final class RequestHandler {
 
     private void submit(GatewayMessage.Submit submit, StateView view, int level, Consumer<Answer> answered) {
         Command.SubmitJob command = new Command.SubmitJob(submit.job(), submit.checkIndex(), submit.submitTimeMs());
-        String refusal = validator.refusal(command, key -> specOf(key, view));
-        if (!refusal.isEmpty()) {
+        Refusal refusal = validator.refusal(command, view, pendingRegistrations);
+        if (refusal != null) {
             answered.accept(new Refused(submit.requestId(), refusal));
         } else if (submit.job().multiregion() != null) {
             submissions.flush();
@@ -159,8 +151,8 @@ public final class RequestHandler {
 
     private void submit(GatewayMessage.SubmitRollout submit, StateView view, Consumer<Answer> answered) {
         Command command = new Command.SubmitJob(submit.job(), Command.ANY_INDEX, submit.submitTimeMs());
-        String refusal = validator.refusal(command, key -> specOf(key, view));
-        if (refusal.isEmpty()) {
+        Refusal refusal = validator.refusal(command, view, pendingRegistrations);
+        if (refusal == null) {
             FederationState.Submission submission = new FederationState.Submission(
                     submit.job(), submit.submitTimeMs(), submit.checkIndexes(), submit.isForced());
             federation.submit(submit.requestId(), submission, answered);
@@ -169,20 +161,17 @@ public final class RequestHandler {
         }
     }
 
-    private void propose(GatewayMessage.Propose propose, boolean remote, StateView view, Consumer<Answer> answered) {
+    private void propose(
+            GatewayMessage.Propose propose, boolean isRemote, StateView view, int level, Consumer<Answer> answered) {
         Command command = propose.command();
-        boolean isAllowed = command instanceof Command.OfClient
-                || (!remote && command instanceof Command.OfOperator)
-                || (command instanceof Command.WriteKeyValues write && isOfTaskStates(write, view));
-        // A report that came over a link has been decoded, and can be again.
-        String refusal = isAllowed
-                ? remote && command instanceof Command.ReportAllocations
-                        ? RequestValidator.violation(command)
-                        : validator.refusal(command, key -> specOf(key, view))
-                : "a client may not propose " + command.getClass().getSimpleName()
-                        + ": only commands for its jobs, and reports about its nodes";
-        refusal = refusal.isEmpty() ? unknown(command, view) : refusal;
-        if (!refusal.isEmpty()) {
+        Refusal refusal = CommandTable.of(command).checkLevel(command, level);
+        if (refusal == null) {
+            // A report that came over a link has been decoded, and can be again.
+            refusal = isRemote && command instanceof Command.ReportAllocations
+                    ? validator.violation(command, view, pendingRegistrations)
+                    : validator.refusal(command, view, pendingRegistrations);
+        }
+        if (refusal != null) {
             answered.accept(new Refused(propose.requestId(), refusal));
         } else if (command instanceof Command.RegisterNodes register) {
             register(propose.requestId(), register, answered);
@@ -193,42 +182,8 @@ public final class RequestHandler {
         }
     }
 
-    /** Whether only states of tasks are written: clients may do so. */
-    private static boolean isOfTaskStates(Command.WriteKeyValues command, StateView view) {
-        return command.writes().stream().allMatch(write -> {
-            AllocationId id = TaskStateKeys.allocationOf(write.key());
-            boolean isKnown = id != null && (write.kind() == Kind.DELETE || view.allocation(id) != null);
-            return isKnown && write.value().lengthBytes() <= TaskStateKeys.VALUE_MAX_BYTES;
-        });
-    }
-
-    /**
-     * Names what an operator's command refers to and does not exist, in a sentence; empty if all exists. Checked here
-     * because applying the command skips missing rows: the leader's own proposals may name rows that were just
-     * collected.
-     */
-    private String unknown(Command command, StateView view) {
-        if (command instanceof Command.SetNodeStatus status) {
-            return RequestValidator.unknown("node", status.nodeIds(), nodeId -> isKnown(nodeId, view));
-        }
-        if (command instanceof Command.SetEligibility eligibility) {
-            return RequestValidator.unknown("node", eligibility.nodeIds(), nodeId -> isKnown(nodeId, view));
-        }
-        if (command instanceof Command.DrainNodes drain) {
-            return RequestValidator.unknown("node", drain.nodeIds(), nodeId -> isKnown(nodeId, view));
-        }
-        return command instanceof Command.MarkAllocations marks
-                ? RequestValidator.unknown("allocation", marks.ids(), id -> view.allocation(id) != null)
-                : "";
-    }
-
     private boolean isKnown(String nodeId, StateView view) {
         return view.node(nodeId) != null || pendingRegistrations.has(nodeId);
-    }
-
-    private static @Nullable Job specOf(JobKey key, StateView view) {
-        JobVersion current = view.job(key);
-        return current == null ? null : current.spec();
     }
 
     private void register(long requestId, Command.RegisterNodes register, Consumer<Answer> answered) {

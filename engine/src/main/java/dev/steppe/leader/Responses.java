@@ -25,7 +25,7 @@ final class Responses {
             return new Accepted(requestId, staged.index(), staged.version());
         }
         if (outcome instanceof CommandOutcome.Refused refused) {
-            return new Refused(requestId, refused.sentence());
+            return new Refused(requestId, refused.refusal());
         }
         if (outcome instanceof CommandOutcome.ConditionFailed failed) {
             return new ConditionFailed(requestId, failed.index(), failed.key(), failed.modifyIndex());

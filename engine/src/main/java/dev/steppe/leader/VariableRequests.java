@@ -7,9 +7,10 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.state.StateView;
 import java.util.List;
@@ -38,13 +39,11 @@ final class VariableRequests {
 
     void handle(ReadVariables read, LeaderMessage.Request request, StateView view) {
         Allocation row = view.allocation(read.allocation());
-        NodeRow node = row == null ? null : view.node(row.nodeId());
         Reading reading = row == null ? null : reading(row, view);
-        if (node == null || reading == null || !NodeOwners.isOwn(request.clientId(), node)) {
+        if (reading == null) {
             request.answered()
                     .accept(new Refused(
-                            read.requestId(),
-                            "allocation " + read.allocation() + " does not run on the machine of this client"));
+                            read.requestId(), Refusal.of(RefusalCode.ALLOCATION_OF_OTHER_CLIENT, read.allocation())));
             return;
         }
         reader.read(

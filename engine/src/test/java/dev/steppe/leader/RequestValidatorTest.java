@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.fsm.EngineFsm;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -12,7 +13,10 @@ import dev.steppe.model.job.Lineage;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.server.ServerFixture;
+import dev.steppe.state.StateStore;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -26,6 +30,8 @@ final class RequestValidatorTest {
     private static final String LONG = "x".repeat(70_000);
 
     private final RequestValidator validator = new RequestValidator(1 << 20);
+    private final StateStore store = new StateStore();
+    private final EngineFsm fsm = new EngineFsm(store, view -> {});
 
     /** A condition that no node can meet refuses a new job, but not an existing one. */
     @Test
@@ -34,7 +40,8 @@ final class RequestValidatorTest {
         Job job = ServerFixture.job(JobKey.of("web"), 1).withConstraints(List.of(typo));
         Command command = new Command.SubmitJob(job, Command.ANY_INDEX, 0);
         assertTrue(refusal(command).startsWith("Constraints[0].LTarget is ${node.datacentre}"), refusal(command));
-        assertEquals("", validator.refusal(command, key -> key.equals(job.key()) ? job : null));
+        apply(command);
+        assertEquals("", refusal(command));
     }
 
     private static Command reports(String nodeId, int count) {
@@ -88,6 +95,7 @@ final class RequestValidatorTest {
 
     @Test
     void letsOrdinaryCommandsThrough() {
+        apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
         assertEquals("", refusal(new Command.RegisterNodes(List.of(ServerFixture.node("n1")))));
         assertEquals("", refusal(new Command.StopJob(JobKey.of("a"))));
         assertEquals("", refusal(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN)));
@@ -96,6 +104,13 @@ final class RequestValidatorTest {
     }
 
     private String refusal(Command command) {
-        return validator.refusal(command, key -> null);
+        Refusal refusal = validator.refusal(command, store.view(), new PendingRegistrations());
+        return refusal == null ? "" : refusal.message();
+    }
+
+    private void apply(Command command) {
+        long index = store.view().index() + 1;
+        fsm.apply(new EntryPosition().at(index, 1, 0), command);
+        fsm.applied(index, 0);
     }
 }

@@ -1,0 +1,66 @@
+package dev.steppe.access;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Role;
+import dev.steppe.fsm.CommandTable;
+import dev.steppe.fsm.CommandType;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateView;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides who may do what. A request is allowed if its sender has the role for which it is listed; in the role
+ * {@link Role#NODE} only as far as it concerns the sender's own nodes. Owned by one thread.
+ */
+public final class Authorizer {
+    /** The clients that were logged for using a node without an owner. */
+    private final Set<Long> warnedClientIds = new HashSet<>(); // look-up only, never iterated
+
+    /** Why {@code principal} may not send {@code request}; null if it may. */
+    public @Nullable Refusal authorize(Principal principal, Ask request, StateView view) {
+        if (request instanceof GatewayMessage.Propose propose) {
+            return authorize(principal, propose.command(), view);
+        }
+        RequestTable.Row<?> row = RequestTable.of(request.getClass());
+        if (row != null && isUnrestricted(principal, row.role())) {
+            return null;
+        }
+        return row != null && principal.has(Role.NODE)
+                ? row.checkNodeScope(request, new ClientScope(principal, request, view, warnedClientIds))
+                : forbidden(principal, request);
+    }
+
+    /** Why {@code principal} may not propose {@code command}; null if it may. */
+    public @Nullable Refusal authorize(Principal principal, Command command, StateView view) {
+        CommandType<?> row = CommandTable.of(command);
+        if (isUnrestricted(principal, row.role())) {
+            return null;
+        }
+        return principal.has(Role.NODE)
+                ? row.checkNodeScope(command, new ClientScope(principal, command, view, warnedClientIds))
+                : forbidden(principal, command);
+    }
+
+    /** Whether {@code principal} may do everything that is listed for {@code role}, whichever nodes it concerns. */
+    public static boolean isUnrestricted(Principal principal, Role role) {
+        return principal.has(role) && (role != Role.NODE || principal.clientId() == 0);
+    }
+
+    /** The refusal of a request or a command that is not listed for any role of {@code principal}. */
+    static Refusal forbidden(Principal principal, Object request) {
+        String name = request.getClass().getSimpleName();
+        return switch (principal.kind()) {
+            case NODE -> Refusal.of(RefusalCode.FORBIDDEN_TO_NODES, name);
+            case OTHER_REGION -> Refusal.of(RefusalCode.FORBIDDEN_TO_REGIONS);
+            case CLIENT, SERVER ->
+                Refusal.of(
+                        request instanceof Command ? RefusalCode.COMMAND_FORBIDDEN : RefusalCode.REQUEST_FORBIDDEN,
+                        name);
+        };
+    }
+}

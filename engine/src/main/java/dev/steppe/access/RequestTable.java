@@ -1,0 +1,68 @@
+package dev.steppe.access;
+
+import dev.steppe.command.Role;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.refusal.Refusal;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The role for which each request is listed. A {@code Propose} has the role of its command instead. Any thread. */
+final class RequestTable {
+    /** Returns why a client may not send a request about these nodes, or null. */
+    interface ScopeCheck<A> {
+        @Nullable
+        Refusal check(A request, ClientScope scope);
+    }
+
+    /** A type of request, its role, and what the client of a node may do with it. */
+    record Row<A extends Ask>(Class<A> type, Role role, ScopeCheck<A> scopeCheck) {
+        @Nullable
+        Refusal checkNodeScope(Ask request, ClientScope scope) {
+            return scopeCheck.check(type.cast(request), scope);
+        }
+    }
+
+    private static final Map<Class<?>, Row<?>> ROWS = byType(
+            ofNode(GatewayMessage.FindServers.class, (find, scope) -> null),
+            ofNode(GatewayMessage.Beat.class, (beat, scope) -> scope.checkNodes(beat.nodeIds())),
+            ofNode(GatewayMessage.Renew.class, (renew, scope) -> scope.checkNodes(renew.nodeIds())),
+            ofNode(GatewayMessage.Sync.class, (sync, scope) -> scope.checkNodes(sync.nodeIds())),
+            ofNode(GatewayMessage.Watch.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
+            ofNode(GatewayMessage.WatchVariables.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
+            ofNode(GatewayMessage.ReadSpec.class, (read, scope) -> scope.checkAllocation(read.allocation())),
+            ofNode(GatewayMessage.ReadVariables.class, (read, scope) -> scope.checkSecrets(read.allocation())),
+            row(GatewayMessage.Submit.class, Role.JOB_OWNER),
+            row(GatewayMessage.SubmitRollout.class, Role.JOB_OWNER),
+            row(GatewayMessage.CommandRollout.class, Role.JOB_OWNER),
+            row(GatewayMessage.Steer.class, Role.JOB_OWNER),
+            row(GatewayMessage.Read.class, Role.OPERATOR),
+            row(GatewayMessage.Collect.class, Role.OPERATOR),
+            row(GatewayMessage.DeleteEvaluations.class, Role.OPERATOR),
+            row(GatewayMessage.DescribeMembers.class, Role.OPERATOR),
+            row(GatewayMessage.ChangeMembers.class, Role.OPERATOR));
+
+    private RequestTable() {}
+
+    /** The row of a type of request; null if it is not listed. */
+    static @Nullable Row<?> of(Class<?> type) {
+        return ROWS.get(type);
+    }
+
+    private static <A extends Ask> Row<A> ofNode(Class<A> type, ScopeCheck<A> scopeCheck) {
+        return new Row<>(type, Role.NODE, scopeCheck);
+    }
+
+    private static <A extends Ask> Row<A> row(Class<A> type, Role role) {
+        return new Row<>(type, role, (request, scope) -> scope.forbidden());
+    }
+
+    private static Map<Class<?>, Row<?>> byType(Row<?>... rows) {
+        Map<Class<?>, Row<?>> byType = new HashMap<>(); // look-up only, never iterated
+        for (Row<?> row : rows) {
+            byType.put(row.type(), row);
+        }
+        return byType;
+    }
+}

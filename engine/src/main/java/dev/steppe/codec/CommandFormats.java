@@ -1,0 +1,345 @@
+package dev.steppe.codec;
+
+import dev.steppe.base.Invariant;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.Collect;
+import dev.steppe.command.Command.CommitPlans;
+import dev.steppe.command.Command.ConcludeEvaluations;
+import dev.steppe.command.Command.CreateEvaluations;
+import dev.steppe.command.Command.DispatchJob;
+import dev.steppe.command.Command.DispatchNamed;
+import dev.steppe.command.Command.DrainNodes;
+import dev.steppe.command.Command.DropNodePool;
+import dev.steppe.command.Command.DropVolume;
+import dev.steppe.command.Command.EvaluateJob;
+import dev.steppe.command.Command.FailDeployment;
+import dev.steppe.command.Command.FinishDrain;
+import dev.steppe.command.Command.LaunchPeriodic;
+import dev.steppe.command.Command.MarkAllocations;
+import dev.steppe.command.Command.MarkVersion;
+import dev.steppe.command.Command.MoveRollout;
+import dev.steppe.command.Command.PauseDeployment;
+import dev.steppe.command.Command.PromoteDeployment;
+import dev.steppe.command.Command.PurgeJob;
+import dev.steppe.command.Command.PutNodePool;
+import dev.steppe.command.Command.PutVolume;
+import dev.steppe.command.Command.RaiseLevel;
+import dev.steppe.command.Command.RefreshStall;
+import dev.steppe.command.Command.RegisterNodes;
+import dev.steppe.command.Command.ReportAllocations;
+import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.Command.ReportNodes;
+import dev.steppe.command.Command.RevertJob;
+import dev.steppe.command.Command.ScaleGroup;
+import dev.steppe.command.Command.SetEligibility;
+import dev.steppe.command.Command.SetNodeStatus;
+import dev.steppe.command.Command.SetSchedulerConfig;
+import dev.steppe.command.Command.StageJob;
+import dev.steppe.command.Command.StopJob;
+import dev.steppe.command.Command.SubmitJob;
+import dev.steppe.command.Command.SubmitJobs;
+import dev.steppe.command.Command.TagVersion;
+import dev.steppe.command.Command.WriteKeyValues;
+import dev.steppe.model.placement.AllocationId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The format of each type of command. Some have an SBE message of their own. The others, and every new one, share the
+ * message {@code RareCommand}: a code, which is never given to another type, and then the fields.
+ */
+public final class CommandFormats {
+    // Filled while the constants below are created; look-up only, never iterated.
+    private static final Map<Class<?>, CommandFormat<?>> BY_TYPE = new HashMap<>();
+    private static final Map<Class<?>, ValueCodec.Putter<Command>> RARE_BY_TYPE = new HashMap<>();
+    private static final Map<Integer, ValueCodec.Taker<? extends Command>> RARE_BY_CODE = new HashMap<>();
+
+    /** The content of a {@code RareCommand}. */
+    static final ValueCodec<Command> RARE = ValueCodec.of(CommandFormats::putRare, CommandFormats::takeRare);
+
+    public static final CommandFormat<CommitPlans> COMMIT_PLANS = format(CommitPlans.class, CommandWriter::commitPlans);
+    public static final CommandFormat<SubmitJobs> SUBMIT_JOBS = format(SubmitJobs.class, CommandWriter::submitJobs);
+    public static final CommandFormat<RegisterNodes> REGISTER_NODES =
+            format(RegisterNodes.class, CommandWriter::registerNodes);
+    public static final CommandFormat<SetNodeStatus> SET_NODE_STATUS =
+            format(SetNodeStatus.class, CommandWriter::setNodeStatus);
+    public static final CommandFormat<SubmitJob> SUBMIT_JOB = format(SubmitJob.class, CommandWriter::submitJob);
+    public static final CommandFormat<StopJob> STOP_JOB = format(StopJob.class, CommandWriter::stopJob);
+    public static final CommandFormat<CreateEvaluations> CREATE_EVALUATIONS =
+            format(CreateEvaluations.class, CommandWriter::createEvaluations);
+    public static final CommandFormat<ConcludeEvaluations> CONCLUDE_EVALUATIONS =
+            format(ConcludeEvaluations.class, CommandWriter::concludeEvaluations);
+    public static final CommandFormat<ReportAllocations> REPORT_ALLOCATIONS =
+            format(ReportAllocations.class, CommandWriter::reportAllocations);
+    public static final CommandFormat<FailDeployment> FAIL_DEPLOYMENT =
+            format(FailDeployment.class, CommandWriter::failDeployment);
+    public static final CommandFormat<RefreshStall> REFRESH_STALL =
+            format(RefreshStall.class, CommandWriter::refreshStall);
+    public static final CommandFormat<StageJob> STAGE_JOB = format(StageJob.class, CommandWriter::stageJob);
+    public static final CommandFormat<MoveRollout> MOVE_ROLLOUT = format(MoveRollout.class, CommandWriter::moveRollout);
+    public static final CommandFormat<Collect> COLLECT = format(Collect.class, CommandWriter::collect);
+
+    private static final ValueCodec<List<AllocationId>> IDS = BasicCodecs.ALLOCATION_ID.rows();
+
+    public static final CommandFormat<SetEligibility> SET_ELIGIBILITY = rare(
+            0,
+            SetEligibility.class,
+            (command, out) -> {
+                BasicCodecs.TEXTS.put(command.nodeIds(), out);
+                EnumCodec.ELIGIBILITY.put(command.eligibility(), out);
+            },
+            in -> new SetEligibility(BasicCodecs.TEXTS.take(in), EnumCodec.ELIGIBILITY.take(in)));
+
+    public static final CommandFormat<PurgeJob> PURGE_JOB = rare(
+            1,
+            PurgeJob.class,
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.var(command.priority());
+            },
+            in -> new PurgeJob(BasicCodecs.JOB_KEY.take(in), in.number()));
+
+    public static final CommandFormat<ScaleGroup> SCALE_GROUP = rare(
+            2,
+            ScaleGroup.class,
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.text(command.group())
+                        .var(command.count())
+                        .var(command.checkIndex())
+                        .var(command.submitTimeMs());
+            },
+            in -> new ScaleGroup(BasicCodecs.JOB_KEY.take(in), in.text(), in.number(), in.var(), in.var()));
+
+    public static final CommandFormat<RevertJob> REVERT_JOB = rare(
+            3,
+            RevertJob.class,
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.var(command.version()).var(command.checkIndex()).var(command.submitTimeMs());
+            },
+            in -> new RevertJob(BasicCodecs.JOB_KEY.take(in), in.var(), in.var(), in.var()));
+
+    public static final CommandFormat<TagVersion> TAG_VERSION = rare(
+            4,
+            TagVersion.class,
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.var(command.version()).text(command.tag());
+            },
+            in -> new TagVersion(BasicCodecs.JOB_KEY.take(in), in.var(), in.text()));
+
+    public static final CommandFormat<EvaluateJob> EVALUATE_JOB = rare(
+            5,
+            EvaluateJob.class,
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.flag(command.forceReschedule());
+            },
+            in -> new EvaluateJob(BasicCodecs.JOB_KEY.take(in), in.flag()));
+
+    private static final ValueCodec<DispatchJob> DISPATCH = ValueCodec.of(
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.parent(), out);
+                BasicCodecs.TEXT_MAP.put(command.meta(), out);
+                BasicCodecs.OPAQUE.put(command.payload(), out);
+                out.var(command.submitTimeMs());
+            },
+            in -> new DispatchJob(
+                    BasicCodecs.JOB_KEY.take(in),
+                    BasicCodecs.TEXT_MAP.take(in),
+                    BasicCodecs.OPAQUE.take(in),
+                    in.var()));
+
+    public static final CommandFormat<DispatchJob> DISPATCH_JOB =
+            rare(6, DispatchJob.class, DISPATCH::put, DISPATCH::take);
+
+    public static final CommandFormat<LaunchPeriodic> LAUNCH_PERIODIC = rare(
+            7,
+            LaunchPeriodic.class,
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.parent(), out);
+                out.var(command.launchTimeMs());
+            },
+            in -> new LaunchPeriodic(BasicCodecs.JOB_KEY.take(in), in.var()));
+
+    public static final CommandFormat<MarkAllocations> MARK_ALLOCATIONS = rare(
+            8,
+            MarkAllocations.class,
+            (command, out) -> {
+                IDS.put(command.ids(), out);
+                HistoryCodecs.TRANSITION.put(command.transition(), out);
+                EnumCodec.TRIGGER.put(command.trigger(), out);
+            },
+            in -> new MarkAllocations(IDS.take(in), HistoryCodecs.TRANSITION.take(in), EnumCodec.TRIGGER.take(in)));
+
+    public static final CommandFormat<PromoteDeployment> PROMOTE_DEPLOYMENT = rare(
+            9,
+            PromoteDeployment.class,
+            (command, out) -> {
+                out.var(command.deploymentId());
+                BasicCodecs.TEXTS.put(command.groups(), out);
+            },
+            in -> new PromoteDeployment(in.var(), BasicCodecs.TEXTS.take(in)));
+
+    public static final CommandFormat<PauseDeployment> PAUSE_DEPLOYMENT = rare(
+            10,
+            PauseDeployment.class,
+            (command, out) -> out.var(command.deploymentId()).flag(command.paused()),
+            in -> new PauseDeployment(in.var(), in.flag()));
+
+    public static final CommandFormat<SetSchedulerConfig> SET_SCHEDULER_CONFIG = rare(
+            11,
+            SetSchedulerConfig.class,
+            (command, out) -> ConfigCodecs.CONFIG.put(command.config(), out),
+            in -> new SetSchedulerConfig(ConfigCodecs.CONFIG.take(in)));
+
+    public static final CommandFormat<PutNodePool> PUT_NODE_POOL = rare(
+            12,
+            PutNodePool.class,
+            (command, out) -> ConfigCodecs.POOL.put(command.pool(), out),
+            in -> new PutNodePool(ConfigCodecs.POOL.take(in)));
+
+    public static final CommandFormat<PutVolume> PUT_VOLUME = rare(
+            13,
+            PutVolume.class,
+            (command, out) -> ConfigCodecs.VOLUME.put(command.volume(), out),
+            in -> new PutVolume(ConfigCodecs.VOLUME.take(in)));
+
+    public static final CommandFormat<DropVolume> DROP_VOLUME = rare(
+            14,
+            DropVolume.class,
+            (command, out) -> out.text(command.namespace()).text(command.id()),
+            in -> new DropVolume(in.text(), in.text()));
+
+    public static final CommandFormat<RaiseLevel> RAISE_LEVEL =
+            rare(15, RaiseLevel.class, (command, out) -> out.var(command.level()), in -> new RaiseLevel(in.number()));
+
+    public static final CommandFormat<DrainNodes> DRAIN_NODES = rare(
+            16,
+            DrainNodes.class,
+            (command, out) -> {
+                BasicCodecs.TEXTS.put(command.nodeIds(), out);
+                NodeCodecs.DRAIN_SPEC.put(command.spec(), out);
+            },
+            in -> new DrainNodes(BasicCodecs.TEXTS.take(in), NodeCodecs.DRAIN_SPEC.take(in)));
+
+    public static final CommandFormat<FinishDrain> FINISH_DRAIN = rare(
+            17,
+            FinishDrain.class,
+            (command, out) -> BasicCodecs.TEXTS.put(command.nodeIds(), out),
+            in -> new FinishDrain(BasicCodecs.TEXTS.take(in)));
+
+    public static final CommandFormat<DropNodePool> DROP_NODE_POOL =
+            rare(18, DropNodePool.class, (command, out) -> out.text(command.name()), in -> new DropNodePool(in.text()));
+
+    private static final ValueCodec<List<WriteKeyValues.Write>> WRITES = ValueCodec.<WriteKeyValues.Write>of(
+                    (write, out) -> {
+                        out.text(write.key());
+                        EnumCodec.WRITE_KIND.put(write.kind(), out);
+                        BasicCodecs.OPAQUE.put(write.value(), out);
+                        out.var(write.ifIndex());
+                    },
+                    in -> new WriteKeyValues.Write(
+                            in.text(), EnumCodec.WRITE_KIND.take(in), BasicCodecs.OPAQUE.take(in), in.var()))
+            .rows();
+
+    public static final CommandFormat<WriteKeyValues> WRITE_KEY_VALUES = rare(
+            19,
+            WriteKeyValues.class,
+            (command, out) -> WRITES.put(command.writes(), out),
+            in -> new WriteKeyValues(WRITES.take(in)));
+
+    private static final ValueCodec<List<Report>> REPORTS = ValueCodec.<Report>of(
+                    (report, out) -> {
+                        BasicCodecs.ALLOCATION_ID.put(report.id(), out);
+                        EnumCodec.CLIENT_STATUS.put(report.client(), out);
+                        EnumCodec.HEALTH.put(report.health(), out);
+                        HistoryCodecs.TASKS.put(report.tasks(), out);
+                    },
+                    in -> new Report(
+                            BasicCodecs.ALLOCATION_ID.take(in),
+                            EnumCodec.CLIENT_STATUS.take(in),
+                            EnumCodec.HEALTH.take(in),
+                            HistoryCodecs.TASKS.take(in)))
+            .rows();
+
+    private static final ValueCodec<List<ReportAllocations>> NODE_REPORTS = ValueCodec.<ReportAllocations>of(
+                    (report, out) -> {
+                        out.text(report.nodeId());
+                        REPORTS.put(report.reports(), out);
+                    },
+                    in -> new ReportAllocations(in.text(), REPORTS.take(in)))
+            .rows();
+
+    public static final CommandFormat<ReportNodes> REPORT_NODES = rare(
+            20,
+            ReportNodes.class,
+            (command, out) -> NODE_REPORTS.put(command.reports(), out),
+            in -> new ReportNodes(NODE_REPORTS.take(in)));
+
+    public static final CommandFormat<MarkVersion> MARK_VERSION = rare(
+            21,
+            MarkVersion.class,
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.var(command.version()).flag(command.stable());
+            },
+            in -> new MarkVersion(BasicCodecs.JOB_KEY.take(in), in.var(), in.flag()));
+
+    public static final CommandFormat<DispatchNamed> DISPATCH_NAMED = rare(
+            22,
+            DispatchNamed.class,
+            (command, out) -> {
+                DISPATCH.put(command.dispatch(), out);
+                out.text(command.name());
+            },
+            in -> new DispatchNamed(DISPATCH.take(in), in.text()));
+
+    private CommandFormats() {}
+
+    /** The format of {@code command}. */
+    static CommandFormat<?> of(Command command) {
+        CommandFormat<?> format = BY_TYPE.get(command.getClass());
+        if (format == null) {
+            throw Invariant.broken("no format for", command.getClass().getName());
+        }
+        return format;
+    }
+
+    private static <C extends Command> CommandFormat<C> format(Class<C> type, CommandFormat.Encoder<C> encoder) {
+        CommandFormat<C> format = new CommandFormat<>(type, encoder);
+        BY_TYPE.put(type, format);
+        return format;
+    }
+
+    private static <C extends Command> CommandFormat<C> rare(
+            int code, Class<C> type, ValueCodec.Putter<C> putter, ValueCodec.Taker<C> taker) {
+        if (RARE_BY_CODE.put(code, taker) != null) {
+            throw Invariant.broken("two commands have the code", code);
+        }
+        RARE_BY_TYPE.put(type, (command, out) -> {
+            out.var(code);
+            putter.put(type.cast(command), out);
+        });
+        return format(type, CommandWriter::rare);
+    }
+
+    private static void putRare(Command command, ValueWriter out) {
+        ValueCodec.Putter<Command> putter = RARE_BY_TYPE.get(command.getClass());
+        if (putter == null) {
+            throw Invariant.broken("not a rare command", command.getClass().getName());
+        }
+        putter.put(command, out);
+    }
+
+    private static Command takeRare(WireReader in) throws MalformedBytes {
+        int code = in.number();
+        ValueCodec.Taker<? extends Command> taker = RARE_BY_CODE.get(code);
+        if (taker == null) {
+            throw MalformedBytes.unsupported("no rare command has the code " + code);
+        }
+        return taker.take(in);
+    }
+}

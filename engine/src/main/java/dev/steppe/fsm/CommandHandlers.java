@@ -1,0 +1,22 @@
+package dev.steppe.fsm;
+
+import dev.steppe.model.job.Job;
+import java.util.function.ToLongFunction;
+
+/** Those handlers of commands that have state or collaborators, for one state machine. Owned by the apply agent. */
+final class CommandHandlers {
+    final PlanCommands plans = new PlanCommands();
+    final JobCommands jobs;
+    final VersionCommands versions;
+    final ChildCommands children;
+    final RolloutCommands rollouts;
+    final CollectionCommands collections;
+
+    CommandHandlers(ToLongFunction<Job> specHash, HistorySink history) {
+        jobs = new JobCommands(specHash);
+        versions = new VersionCommands(jobs);
+        children = new ChildCommands(jobs);
+        rollouts = new RolloutCommands(specHash);
+        collections = new CollectionCommands(history);
+    }
+}

@@ -1,0 +1,161 @@
+package dev.steppe.fsm;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues;
+import dev.steppe.feasible.SubmissionRules;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRules;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The checks that the {@link CommandTable} names. They run before a command is proposed; null means that it passes. */
+public final class CommandRules {
+    /** Most rows of one report, and most nodes named in one request. */
+    private static final int ROWS_MAX = 10_000;
+    /** Longest identifier in a request, in characters. */
+    private static final int NAME_MAX_CHARS = 128;
+
+    private CommandRules() {}
+
+    /** Checks that these nodes can be named in one request. */
+    public static @Nullable Refusal nodeIds(List<String> nodeIds) {
+        Refusal refusal = rows("nodes", nodeIds.size());
+        for (int i = 0; i < nodeIds.size() && refusal == null; i++) {
+            refusal = name("node id", nodeIds.get(i));
+        }
+        return refusal;
+    }
+
+    /** The refusal of a heartbeat of these nodes, at least one: they never registered, or were collected since. */
+    public static Refusal notRegistered(List<String> nodeIds) {
+        Refusal refusal = name("node id", nodeIds.get(0));
+        return refusal != null
+                ? refusal
+                : firstOf(nodeIds, RefusalCode.NODE_NOT_REGISTERED, RefusalCode.NODES_NOT_REGISTERED);
+    }
+
+    static @Nullable Refusal submission(Command.SubmitJob command, ValidationContext context) {
+        JobVersion current = context.view().job(command.job().key());
+        return violated(
+                RefusalCode.JOB_INVALID,
+                SubmissionRules.refusal(command.job(), current == null ? null : current.spec(), context.validJobs()));
+    }
+
+    static @Nullable Refusal stop(Command.StopJob command, ValidationContext context) {
+        Refusal refusal = name("namespace", command.job().namespace());
+        return refusal != null ? refusal : name("job id", command.job().id());
+    }
+
+    static @Nullable Refusal report(Command.ReportAllocations command, ValidationContext context) {
+        Refusal refusal = name("node id", command.nodeId());
+        return refusal != null ? refusal : rows("allocations", command.reports().size());
+    }
+
+    static @Nullable Refusal marks(Command.MarkAllocations command, ValidationContext context) {
+        Refusal refusal = rows("allocations", command.ids().size());
+        return refusal != null
+                ? refusal
+                : known(
+                        command.ids(),
+                        id -> context.view().allocation(id) != null,
+                        RefusalCode.ALLOCATION_UNKNOWN,
+                        RefusalCode.ALLOCATIONS_UNKNOWN);
+    }
+
+    static @Nullable Refusal registration(Command.RegisterNodes command, ValidationContext context) {
+        return violated(RefusalCode.NODE_INVALID, NodeRules.refusal(command.nodes()));
+    }
+
+    static @Nullable Refusal drain(Command.DrainNodes command, ValidationContext context) {
+        Refusal refusal = violated(RefusalCode.DRAIN_INVALID, command.spec().refusal());
+        return refusal != null ? refusal : knownNodes(command.nodeIds(), context);
+    }
+
+    static @Nullable Refusal keyValues(WriteKeyValues command, ValidationContext context) {
+        Refusal refusal = rows("keys", command.writes().size());
+        return refusal != null ? refusal : violated(RefusalCode.KEY_INVALID, command.refusal());
+    }
+
+    /**
+     * Handlers skip missing nodes instead, because the leader's own proposals may name rows that were just collected.
+     */
+    static @Nullable Refusal knownNodes(List<String> nodeIds, ValidationContext context) {
+        Refusal refusal = nodeIds(nodeIds);
+        return refusal != null
+                ? refusal
+                : known(nodeIds, context::hasNode, RefusalCode.NODE_UNKNOWN, RefusalCode.NODES_UNKNOWN);
+    }
+
+    static @Nullable Refusal ownRegistration(Command.RegisterNodes command, NodeScope scope) {
+        for (Node node : command.nodes()) {
+            Refusal refusal = scope.checkRegistration(node);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return null;
+    }
+
+    /** Of all keys, a node may write the task states of its allocations. */
+    static @Nullable Refusal ownTaskStates(WriteKeyValues command, NodeScope scope) {
+        for (WriteKeyValues.Write write : command.writes()) {
+            AllocationId id = TaskStateKeys.allocationOf(write.key());
+            if (id == null
+                    || (write.kind() != WriteKeyValues.Kind.DELETE
+                            && scope.view().allocation(id) == null)
+                    || write.value().lengthBytes() > TaskStateKeys.VALUE_MAX_BYTES) {
+                return scope.forbidden();
+            }
+            Refusal refusal = scope.checkAllocation(id);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return null;
+    }
+
+    /** Whether the job has more of a rollout strategy than level 0 knows. */
+    static boolean hasStrategy(Command.StageJob command) {
+        Multiregion multiregion = command.spec().multiregion();
+        return multiregion != null && !multiregion.isBasic();
+    }
+
+    /** Whether level 0 does not know the verb. */
+    static boolean hasStrategyVerb(Command.MoveRollout command) {
+        return switch (command.verb()) {
+            case COMPLETE, HOLD, RESUME, DROP -> true;
+            case RUN, PREPARE, COMMIT, UNBLOCK, FAIL, CANCEL, UNSTAGE -> false;
+        };
+    }
+
+    private static @Nullable Refusal violated(RefusalCode code, String violation) {
+        return violation.isEmpty() ? null : Refusal.of(code, violation);
+    }
+
+    private static <T> @Nullable Refusal known(
+            List<T> ids, Predicate<T> exists, RefusalCode ofOne, RefusalCode ofSeveral) {
+        List<T> unknown = ids.stream().filter(exists.negate()).toList();
+        return unknown.isEmpty() ? null : firstOf(unknown, ofOne, ofSeveral);
+    }
+
+    private static Refusal firstOf(List<?> ids, RefusalCode ofOne, RefusalCode ofSeveral) {
+        return ids.size() == 1 ? Refusal.of(ofOne, ids.get(0)) : Refusal.of(ofSeveral, ids.get(0), ids.size() - 1);
+    }
+
+    private static @Nullable Refusal rows(String rows, int rowCount) {
+        return rowCount > ROWS_MAX ? Refusal.of(RefusalCode.TOO_MANY_ROWS, rowCount, rows, ROWS_MAX) : null;
+    }
+
+    private static @Nullable Refusal name(String kind, String name) {
+        return name.length() > NAME_MAX_CHARS
+                ? Refusal.of(RefusalCode.NAME_TOO_LONG, kind, name.length(), NAME_MAX_CHARS)
+                : null;
+    }
+}

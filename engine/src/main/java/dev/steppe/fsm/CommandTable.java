@@ -1,0 +1,132 @@
+package dev.steppe.fsm;
+
+import static dev.steppe.fsm.CommandType.row;
+
+import dev.steppe.base.Invariant;
+import dev.steppe.codec.CommandFormats;
+import dev.steppe.command.Command;
+import dev.steppe.command.Role;
+import dev.steppe.model.config.ApplyRule;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * One row for each type of command: its format in the log, the role that may propose it, the level from which it
+ * exists, what the leader validates before it proposes it, and the handler that applies it. Immutable, any thread.
+ */
+public final class CommandTable {
+    private static final Map<Class<?>, CommandType<?>> ROWS = byType(
+            // Jobs
+            row(CommandFormats.SUBMIT_JOB, Role.LEADER)
+                    .validatedBy(CommandRules::submission)
+                    .appliedWith((handlers, entry, command) -> handlers.jobs.submit(entry, command)),
+            row(CommandFormats.SUBMIT_JOBS, Role.LEADER)
+                    .since(ApplyRule.SUBMISSIONS_SHARE_ENTRIES, "take several jobs at once")
+                    .appliedWith((handlers, entry, command) -> handlers.jobs.submit(entry, command)),
+            row(CommandFormats.STOP_JOB, Role.JOB_OWNER)
+                    .validatedBy(CommandRules::stop)
+                    .appliedBy((entry, command) -> JobCommands.stop(entry, command.job())),
+            row(CommandFormats.PURGE_JOB, Role.JOB_OWNER).appliedBy(JobCommands::purge),
+            row(CommandFormats.SCALE_GROUP, Role.JOB_OWNER)
+                    .appliedWith((handlers, entry, command) -> handlers.versions.scale(entry, command)),
+            row(CommandFormats.REVERT_JOB, Role.JOB_OWNER)
+                    .appliedWith((handlers, entry, command) -> handlers.versions.revert(entry, command)),
+            row(CommandFormats.TAG_VERSION, Role.JOB_OWNER).appliedBy(VersionCommands::tag),
+            row(CommandFormats.MARK_VERSION, Role.JOB_OWNER)
+                    .since(ApplyRule.OPERATORS_MARK_VERSIONS, "do that")
+                    .appliedBy(VersionCommands::mark),
+            row(CommandFormats.EVALUATE_JOB, Role.JOB_OWNER).appliedBy(VersionCommands::evaluate),
+            row(CommandFormats.DISPATCH_JOB, Role.JOB_OWNER)
+                    .appliedWith((handlers, entry, command) ->
+                            handlers.children.dispatch(entry, command, command.childAt(entry.index()))),
+            row(CommandFormats.DISPATCH_NAMED, Role.JOB_OWNER)
+                    .since(ApplyRule.DISPATCHES_HAVE_NAMES, "do that")
+                    .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
+            row(CommandFormats.LAUNCH_PERIODIC, Role.OPERATOR)
+                    .appliedWith((handlers, entry, command) -> handlers.children.launch(entry, command)),
+            // Evaluations, plans and allocations
+            row(CommandFormats.CREATE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::create),
+            row(CommandFormats.CONCLUDE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::conclude),
+            row(CommandFormats.COMMIT_PLANS, Role.LEADER)
+                    .appliedWith((handlers, entry, command) -> handlers.plans.commit(entry, command)),
+            row(CommandFormats.REPORT_ALLOCATIONS, Role.NODE)
+                    .validatedBy(CommandRules::report)
+                    .scopedBy((command, scope) -> scope.checkNode(command.nodeId()))
+                    .appliedBy(ReportCommands::report),
+            row(CommandFormats.REPORT_NODES, Role.LEADER)
+                    .since(ApplyRule.REPORTS_SHARE_ENTRIES, "take reports of several nodes")
+                    .appliedBy(ReportCommands::report),
+            row(CommandFormats.MARK_ALLOCATIONS, Role.OPERATOR)
+                    .validatedBy(CommandRules::marks)
+                    .appliedBy(ReportCommands::mark),
+            // Deployments and rollouts
+            row(CommandFormats.PROMOTE_DEPLOYMENT, Role.JOB_OWNER).appliedBy(DeploymentCommands::promote),
+            row(CommandFormats.PAUSE_DEPLOYMENT, Role.JOB_OWNER).appliedBy(DeploymentCommands::pause),
+            row(CommandFormats.FAIL_DEPLOYMENT, Role.LEADER).appliedBy(DeploymentCommands::fail),
+            row(CommandFormats.STAGE_JOB, Role.REGION)
+                    .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategy)
+                    .appliedWith((handlers, entry, command) -> handlers.rollouts.stage(entry, command)),
+            row(CommandFormats.MOVE_ROLLOUT, Role.REGION)
+                    .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategyVerb)
+                    .appliedBy(RolloutCommands::move),
+            row(CommandFormats.REFRESH_STALL, Role.LEADER).appliedBy(RolloutCommands::refreshStall),
+            // Nodes
+            row(CommandFormats.REGISTER_NODES, Role.NODE)
+                    .validatedBy(CommandRules::registration)
+                    .scopedBy(CommandRules::ownRegistration)
+                    .appliedBy(NodeCommands::register),
+            row(CommandFormats.SET_NODE_STATUS, Role.OPERATOR)
+                    .validatedBy((command, context) -> CommandRules.knownNodes(command.nodeIds(), context))
+                    .appliedBy(NodeCommands::setStatus),
+            row(CommandFormats.SET_ELIGIBILITY, Role.OPERATOR)
+                    .validatedBy((command, context) -> CommandRules.knownNodes(command.nodeIds(), context))
+                    .appliedBy(NodeCommands::setEligibility),
+            row(CommandFormats.DRAIN_NODES, Role.OPERATOR)
+                    .since(ApplyRule.DRAINS_EMPTY_NODES, "drain nodes")
+                    .validatedBy(CommandRules::drain)
+                    .appliedBy(DrainCommands::drain),
+            row(CommandFormats.FINISH_DRAIN, Role.LEADER)
+                    .since(ApplyRule.DRAINS_EMPTY_NODES, "drain nodes")
+                    .appliedBy(DrainCommands::finish),
+            // Settings and stored values
+            row(CommandFormats.SET_SCHEDULER_CONFIG, Role.OPERATOR).appliedBy(SettingCommands::config),
+            row(CommandFormats.PUT_NODE_POOL, Role.OPERATOR).appliedBy(SettingCommands::pool),
+            row(CommandFormats.DROP_NODE_POOL, Role.OPERATOR)
+                    .since(ApplyRule.KEEPS_KEY_VALUES, "do that")
+                    .appliedBy(SettingCommands::dropPool),
+            row(CommandFormats.PUT_VOLUME, Role.OPERATOR).appliedBy(SettingCommands::volume),
+            row(CommandFormats.DROP_VOLUME, Role.OPERATOR).appliedBy(SettingCommands::dropVolume),
+            row(CommandFormats.WRITE_KEY_VALUES, Role.OPERATOR)
+                    .since(ApplyRule.KEEPS_KEY_VALUES, "do that")
+                    .validatedBy(CommandRules::keyValues)
+                    .scopedBy(CommandRules::ownTaskStates)
+                    .appliedBy(KeyValueCommands::write),
+            row(CommandFormats.RAISE_LEVEL, Role.LEADER).appliedBy(SettingCommands::level),
+            row(CommandFormats.COLLECT, Role.LEADER)
+                    .appliedWith((handlers, entry, command) -> handlers.collections.collect(entry, command)));
+
+    private CommandTable() {}
+
+    /** The row of {@code command}; allocates nothing. */
+    public static CommandType<?> of(Command command) {
+        return of(command.getClass());
+    }
+
+    static CommandType<?> of(Class<?> type) {
+        CommandType<?> row = ROWS.get(type);
+        if (row == null) {
+            throw Invariant.broken("no row for the command", type.getName());
+        }
+        return row;
+    }
+
+    private static Map<Class<?>, CommandType<?>> byType(CommandType<?>... rows) {
+        Map<Class<?>, CommandType<?>> byType = new HashMap<>(); // look-up only, never iterated
+        for (CommandType<?> row : rows) {
+            if (byType.put(row.type(), row) != null) {
+                throw Invariant.broken("two rows for the command", row.type().getName());
+            }
+        }
+        return byType;
+    }
+}

@@ -1,0 +1,126 @@
+package dev.steppe.fsm;
+
+import dev.steppe.codec.CommandFormat;
+import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.Role;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A row of the {@link CommandTable}. Its methods take commands of its type only. Immutable, any thread. */
+public final class CommandType<C extends Command> {
+    /** Returns why a command is refused, or null. */
+    interface Check<C, X> {
+        @Nullable
+        Refusal check(C command, X context);
+    }
+
+    /** Applies a command to the state. */
+    interface Handler<C> {
+        CommandOutcome apply(CommandHandlers handlers, EntryTx entry, C command);
+    }
+
+    /** The commands for which {@code needsRule} holds cannot be decoded by the builds before {@code rule}. */
+    private record Level<C>(ApplyRule rule, String action, Predicate<C> needsRule) {}
+
+    private final Class<C> type;
+    private final Role role;
+    private final @Nullable Level<C> level;
+    private final Check<C, ValidationContext> validation;
+    private final Check<C, NodeScope> nodeScope;
+    private final Handler<C> handler;
+
+    private CommandType(Builder<C> builder, Handler<C> handler) {
+        type = builder.format.type();
+        role = builder.role;
+        level = builder.level;
+        validation = builder.validation;
+        nodeScope = builder.nodeScope;
+        this.handler = handler;
+    }
+
+    /** Begins the row of the commands that have {@code format}. */
+    static <C extends Command> Builder<C> row(CommandFormat<C> format, Role role) {
+        return new Builder<>(format, role);
+    }
+
+    Class<C> type() {
+        return type;
+    }
+
+    /** Who may propose the command. */
+    public Role role() {
+        return role;
+    }
+
+    /** Why the log of a region at {@code regionLevel} may not have the command; null if it may. */
+    public @Nullable Refusal checkLevel(Command command, int regionLevel) {
+        return level == null
+                        || level.rule().holdsAt(regionLevel)
+                        || !level.needsRule().test(type.cast(command))
+                ? null
+                : Refusal.of(RefusalCode.LEVEL_TOO_LOW, level.action());
+    }
+
+    /** Why the leader does not propose the command; null if it does. */
+    public @Nullable Refusal validate(Command command, ValidationContext context) {
+        return validation.check(type.cast(command), context);
+    }
+
+    /** Why the client of a node may not propose the command; null if the command concerns only its own nodes. */
+    public @Nullable Refusal checkNodeScope(Command command, NodeScope scope) {
+        return nodeScope.check(type.cast(command), scope);
+    }
+
+    CommandOutcome apply(CommandHandlers handlers, EntryTx entry, Command command) {
+        return handler.apply(handlers, entry, type.cast(command));
+    }
+
+    /** By default a command exists at every level, is checked by its handler only, and is forbidden to nodes. */
+    static final class Builder<C extends Command> {
+        private final CommandFormat<C> format;
+        private final Role role;
+        private @Nullable Level<C> level;
+        private Check<C, ValidationContext> validation = (command, context) -> null;
+        private Check<C, NodeScope> nodeScope = (command, scope) -> scope.forbidden();
+
+        private Builder(CommandFormat<C> format, Role role) {
+            this.format = format;
+            this.role = role;
+        }
+
+        /** @param action completes "this region cannot … yet" */
+        Builder<C> since(ApplyRule rule, String action) {
+            return since(rule, action, command -> true);
+        }
+
+        Builder<C> since(ApplyRule rule, String action, Predicate<C> needsRule) {
+            level = new Level<>(rule, action, needsRule);
+            return this;
+        }
+
+        Builder<C> validatedBy(Check<C, ValidationContext> check) {
+            validation = check;
+            return this;
+        }
+
+        /** Lets the client of a node propose the commands that pass {@code check}. */
+        Builder<C> scopedBy(Check<C, NodeScope> check) {
+            nodeScope = check;
+            return this;
+        }
+
+        CommandType<C> appliedBy(BiFunction<EntryTx, C, CommandOutcome> handler) {
+            return appliedWith((handlers, entry, command) -> handler.apply(entry, command));
+        }
+
+        /** For a handler that is one of the {@link CommandHandlers}. */
+        CommandType<C> appliedWith(Handler<C> handler) {
+            return new CommandType<>(this, handler);
+        }
+    }
+}

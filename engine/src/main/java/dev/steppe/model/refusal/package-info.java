@@ -1,0 +1,10 @@
+/**
+ * Why was a request not carried out? A refusal has a code for programs, and arguments from which a message for people
+ * is made.
+ *
+ * <p>Holds no state. Not here: the rules that refuse, and the status with which an API answers.
+ */
+@NullMarked
+package dev.steppe.model.refusal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package dev.steppe.fsm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Role;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.model.rollout.StatusReason;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class CommandTableTest {
+    static Stream<Class<?>> commands() {
+        return recordsOf(Command.class);
+    }
+
+    private static Stream<Class<?>> recordsOf(Class<?> type) {
+        return type.isSealed()
+                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(CommandTableTest::recordsOf)
+                : Stream.of(type);
+    }
+
+    /** A row cannot be built without a format, a role and a handler. */
+    @ParameterizedTest
+    @MethodSource("commands")
+    void everyCommandHasARowWhoseRoleAgreesWithItsInterface(Class<?> type) {
+        Role role = CommandTable.of(type).role();
+        assertEquals(role == Role.NODE || role == Role.JOB_OWNER, Command.OfClient.class.isAssignableFrom(type));
+        assertEquals(role == Role.OPERATOR, Command.OfOperator.class.isAssignableFrom(type));
+    }
+
+    @Test
+    void refusesOnlyWhatTheLevelOfTheRegionCannotDecode() {
+        Command hold = move(RolloutVerb.HOLD);
+        Command run = move(RolloutVerb.RUN);
+        assertEquals(
+                Refusal.of(RefusalCode.LEVEL_TOO_LOW, "do that in a rollout"),
+                CommandTable.of(hold).checkLevel(hold, 0));
+        assertNull(CommandTable.of(hold).checkLevel(hold, 1));
+        assertNull(CommandTable.of(run).checkLevel(run, 0));
+    }
+
+    private static Command move(RolloutVerb verb) {
+        return new Command.MoveRollout(verb, "rollout", JobKey.of("web"), 1, StatusReason.NONE, "east");
+    }
+}
