@@ -4,19 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.steppe.fsm.EngineFsm;
-import dev.steppe.fsm.HistorySink;
+import dev.steppe.state.StateStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A region that an earlier build wrote has the same state after its log was applied again. */
 final class RecordedLogTest {
-    @Test
-    void answersAtLevel0AsTheFirstReleaseDid() throws IOException {
-        List<List<RecordedLog.Entry>> logs = logs("level-0.log.gz");
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void answersAtAReleasedLevelAsItsReleaseDid(int level) throws IOException {
+        List<List<RecordedLog.Entry>> logs = logs("level-" + level + ".log.gz");
         for (int region = 0; region < logs.size(); region++) {
-            EngineFsm fsm = EngineFsm.ofLog(view -> {}, HistorySink.NONE);
+            StateStore store = StateStore.ofEmptyLog();
+            store.tx().putLevel(level);
+            EngineFsm fsm = new EngineFsm(store, view -> {});
             long index = 0;
             for (RecordedLog.Entry then : logs.get(region)) {
                 RecordedLog.Entry now = RecordedLog.replayed(fsm, ++index, then.bytes(), then.nowMs());
