@@ -24,6 +24,7 @@ import java.util.Set;
  */
 public final class AllocationFiles {
     private static final String SECRETS = "secrets";
+    private static final int ENTRIES_MAX = 20_000;
     private static final Path SHARED = Path.of("alloc");
 
     private final Path root;
@@ -44,6 +45,9 @@ public final class AllocationFiles {
         try (SecureDirectoryStream<Path> directory = directory(names(path))) {
             List<Entry> entries = new ArrayList<>();
             for (Path child : directory) {
+                if (entries.size() == ENTRIES_MAX) {
+                    throw new IOException("it has more than " + ENTRIES_MAX + " entries; list it with alloc exec");
+                }
                 entries.add(entry(directory, child.getFileName()));
             }
             entries.sort(Comparator.comparing(Entry::name));
@@ -67,7 +71,7 @@ public final class AllocationFiles {
         }
     }
 
-    /** Opens a file for reading. */
+    /** Opens a regular file for reading. */
     public SeekableByteChannel open(String path) throws IOException {
         List<Path> names = names(path);
         if (names.isEmpty()) {
@@ -75,19 +79,23 @@ public final class AllocationFiles {
         }
         try (SecureDirectoryStream<Path> parent = directory(names.subList(0, names.size() - 1))) {
             Path name = names.get(names.size() - 1);
-            if (entry(parent, name).isDirectory()) {
+            PosixFileAttributes attributes = attributes(parent, name);
+            if (attributes.isDirectory()) {
                 throw new IOException(path + " is a directory");
             }
+            RegularFiles.refuseSpecial(path, attributes);
             return parent.newByteChannel(name, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
         }
     }
 
     private static Entry entry(SecureDirectoryStream<Path> directory, Path name) throws IOException {
-        return entry(
-                name.toString(),
-                directory
-                        .getFileAttributeView(name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                        .readAttributes());
+        return entry(name.toString(), attributes(directory, name));
+    }
+
+    private static PosixFileAttributes attributes(SecureDirectoryStream<Path> directory, Path name) throws IOException {
+        return directory
+                .getFileAttributeView(name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                .readAttributes();
     }
 
     private static Entry entry(String name, PosixFileAttributes attributes) {
@@ -123,6 +131,7 @@ public final class AllocationFiles {
         for (Path name : names) {
             SecureDirectoryStream<Path> parent = directory;
             try (parent) {
+                RegularFiles.refuseSpecial(name.toString(), attributes(parent, name));
                 directory = parent.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS);
             }
         }

@@ -47,10 +47,11 @@ public record TaskLog(Path file, long maxBytes) {
 
     /** At most {@code maxCount} bytes from {@code offset} on; none at the end. */
     public byte[] read(long offset, int maxCount) throws IOException {
+        RegularFiles.refuseSpecial(file);
         try (SeekableByteChannel channel =
                 Files.newByteChannel(file, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Math.min(maxCount, channel.size() - offset)));
-            channel.position(offset);
+            channel.position(Math.min(offset, channel.size()));
             while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
                 // Until the buffer is full; the file only grows.
             }

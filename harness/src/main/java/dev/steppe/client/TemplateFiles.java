@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the files of a task's templates. Owned by one worker. */
 final class TemplateFiles {
+    private static final int SOURCE_MAX_BYTES = 1 << 20;
+
     private final Path directory;
     private final TaskVariables onMachine;
     private final TaskVariables inTask;
@@ -79,11 +81,20 @@ final class TemplateFiles {
         return written;
     }
 
+    private static String source(Path file) throws IOException {
+        RegularFiles.refuseSpecial(file);
+        if (Files.size(file) > SOURCE_MAX_BYTES) {
+            throw new IOException(
+                    file.getFileName() + " has more than " + SOURCE_MAX_BYTES + " bytes: split the template");
+        }
+        return Files.readString(file);
+    }
+
     private WrittenTemplate write(Template template, @Nullable WrittenTemplate known)
             throws IOException, DriverFault, ArtifactFault {
         String source = template.sourcePath().isEmpty()
                 ? template.text()
-                : Files.readString(ContainedPath.of(directory, onMachine.replaced(template.sourcePath())));
+                : source(ContainedPath.of(directory, onMachine.replaced(template.sourcePath())));
         Reading reading = new Reading();
         String text = parsed(template, source).render(reading::valueOf, reading);
         String readHash = hash(reading.values.toString());
@@ -94,6 +105,7 @@ final class TemplateFiles {
         if (known == null || !known.textHash().equals(textHash)) {
             Path file = ContainedPath.of(directory, onMachine.replaced(template.destination()));
             Files.createDirectories(file.toAbsolutePath().getParent());
+            RegularFiles.refuseSpecial(file);
             Files.writeString(file, text);
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions(template)));
         }

@@ -7,6 +7,7 @@ import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.base.OperatingFault;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -24,6 +25,7 @@ import io.vertx.core.http.WebSocketConnectOptions;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,9 @@ final class HttpForwarder {
     private static final int SOCKETS_MAX = 256;
 
     private static final int SWITCHING = 101;
-    private static final long FULL_MS = 20;
+    /** A longer response is passed on piece by piece. */
+    private static final int WHOLE_MAX_BYTES = 32 << 10;
+
     private static final String INDEX_HEADERS = "x-nomad-";
 
     private final Vertx loops;
@@ -225,19 +229,20 @@ final class HttpForwarder {
 
     private void receive(String address, HttpClientResponse response, Exchange exchange) {
         String type = response.getHeader("Content-Type");
-        if (response.statusCode() == OK && response.getHeader("Content-Length") == null) {
-            Stream stream = exchange.stream(type == null ? "application/octet-stream" : type);
-            response.handler(piece -> write(piece, response, stream));
-            response.endHandler(end -> stream.end());
-            response.exceptionHandler(fault -> stream.end());
-            return;
-        }
         Map<String, String> headers = new LinkedHashMap<>();
         response.headers().forEach((name, value) -> {
             if (name.regionMatches(true, 0, INDEX_HEADERS, 0, INDEX_HEADERS.length())) {
                 headers.put(name, value);
             }
         });
+        String length = response.getHeader("Content-Length");
+        if (response.statusCode() == OK && (length == null || Long.parseLong(length) > WHOLE_MAX_BYTES)) {
+            if (length != null) {
+                headers.put("Content-Length", length);
+            }
+            relay(response, exchange.stream(type == null ? "application/octet-stream" : type, headers));
+            return;
+        }
         response.body()
                 .onFailure(fault -> refuse(address, fault, exchange))
                 .onSuccess(body -> exchange.answer(new Answer(
@@ -245,12 +250,14 @@ final class HttpForwarder {
     }
 
     /** The other agent waits while whoever asked reads too slowly. */
-    private void write(Buffer piece, HttpClientResponse response, Stream stream) {
-        if (stream.write(Content.of(piece.getBytes()))) {
-            response.resume();
-        } else {
+    private static void relay(HttpClientResponse response, Stream stream) {
+        Context loop = Objects.requireNonNull(Vertx.currentContext());
+        response.handler(piece -> {
             response.pause();
-            loops.setTimer(FULL_MS, later -> write(piece, response, stream));
-        }
+            stream.send(Content.of(piece.getBytes()))
+                    .whenComplete((sent, fault) -> loop.runOnContext(now -> response.resume()));
+        });
+        response.endHandler(end -> stream.end());
+        response.exceptionHandler(fault -> stream.fail());
     }
 }

@@ -48,7 +48,12 @@ interface HttpServer extends AutoCloseable {
         void answer(Answer answer);
 
         /** Begins an answer that has no end. */
-        Stream stream(String contentType);
+        default Stream stream(String contentType) {
+            return stream(contentType, Map.of());
+        }
+
+        /** Begins an answer with status 200 that is sent piece by piece; {@code headers} may have its length. */
+        Stream stream(String contentType, Map<String, String> headers);
 
         /** Whether the client asked for a WebSocket. */
         boolean isUpgrade();
@@ -65,7 +70,13 @@ interface HttpServer extends AutoCloseable {
         /** Sends {@code piece}; false if the client reads too slowly, and it was not sent. */
         boolean write(Content piece);
 
+        /** Sends {@code piece}. Completes when the network has taken it; fails if the client is gone. */
+        CompletionStage<Void> send(Content piece);
+
         void end();
+
+        /** Closes the connection, so that the client does not take what it has for the whole. */
+        void fail();
     }
 
     /** A connection on which both sides send texts. Any thread. */

@@ -1,0 +1,276 @@
+package dev.steppe.agent.http;
+
+import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.HttpServer.Socket;
+import dev.steppe.agent.http.HttpServer.SocketReceiver;
+import dev.steppe.agent.http.HttpServer.Stream;
+import dev.steppe.agent.http.MemoryBudget.Lease;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response to one request. Bytes that the network has not taken have a lease, and the connection is closed if it is
+ * revoked. Everything that touches the response runs on its event loop.
+ */
+final class VertxExchange implements Exchange, Stream {
+    /** A connection copies what it is given, so a larger body is given to it piece by piece. */
+    private static final int PIECE_MAX_BYTES = 32 << 10;
+    /** What a write takes beside its bytes. */
+    private static final int WRITE_BYTES = 1 << 10;
+    /** A stream is full while this much is unsent. */
+    private static final int UNSENT_MAX_BYTES = 256 << 10;
+    /** How long a request whose client is gone keeps its lease, should no answer come. */
+    private static final long ORPHAN_MAX_MS = 60_000;
+
+    private static final int UNAVAILABLE = 503;
+
+    private final HttpServerRequest request;
+    private final HttpServerResponse response;
+    private final Context context;
+    private final MemoryBudget budget;
+    private final AtomicBoolean answered = new AtomicBoolean();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final AtomicLong unsentBytes = new AtomicLong();
+    private volatile Runnable onClosed = () -> {};
+    private @Nullable Lease requestLease;
+    private boolean isRequestInUse;
+
+    VertxExchange(HttpServerRequest request, Context context, MemoryBudget budget) {
+        this.request = request;
+        response = request.response();
+        this.context = context;
+        this.budget = budget;
+        response.closeHandler(gone -> closed());
+    }
+
+    boolean isAnswered() {
+        return answered.get();
+    }
+
+    void onLoop(Runnable task) {
+        context.runOnContext(now -> task.run());
+    }
+
+    /** Keeps the lease of the request until it is answered or its client is gone. */
+    void releaseWhenEnded(Lease lease) {
+        requestLease = lease;
+    }
+
+    /** Keeps it even if the client goes away: the request is still in a queue then, or being handled. */
+    void releaseWhenAnswered(Lease lease) {
+        requestLease = lease;
+        isRequestInUse = true;
+    }
+
+    private void releaseRequest() {
+        if (requestLease != null) {
+            requestLease.release();
+            requestLease = null;
+        }
+    }
+
+    /** The client is gone, or is treated so. */
+    void closed() {
+        if (!isClosed.compareAndSet(false, true)) {
+            return;
+        }
+        if (requestLease != null && isRequestInUse && !isAnswered()) {
+            context.owner().setTimer(ORPHAN_MAX_MS, late -> releaseRequest());
+        } else {
+            releaseRequest();
+        }
+        onClosed.run();
+    }
+
+    @Override
+    public void onClosed(Runnable closed) {
+        onClosed = closed;
+        if (isClosed.get()) {
+            closed.run();
+        }
+    }
+
+    @Override
+    public void answer(Answer answer) {
+        if (!answered.compareAndSet(false, true)) {
+            return;
+        }
+        if (Vertx.currentContext() == context) { // A known answer: the request was read by this very call.
+            respond(answer);
+        } else {
+            onLoop(() -> respond(answer));
+        }
+    }
+
+    void answerAndClose(int status, String message) {
+        answer(new Answer(status, "text/plain; charset=utf-8", Map.of("Connection", "close"), Content.of(message)));
+    }
+
+    /** Ends the exchange for want of memory: with {@code message} if nothing was sent yet. */
+    void abort(String message) {
+        if (isAnswered()) {
+            disconnect();
+        } else {
+            answerAndClose(UNAVAILABLE, message);
+        }
+        closed();
+    }
+
+    /** Drops what is unsent; {@code HttpConnection.close} would wait for the client to read it. */
+    private void disconnect() {
+        var unused = ((ConnectionBase) request.connection())
+                .channel()
+                .pipeline()
+                .firstContext()
+                .close();
+    }
+
+    private void respond(Answer answer) {
+        releaseRequest();
+        if (response.closed()) {
+            return;
+        }
+        Content body = answer.body();
+        int length = body.bytes().length;
+        boolean isLarge = length > PIECE_MAX_BYTES;
+        Lease lease = isLarge ? budget.lease(body, this::disconnect) : budget.lease(this::disconnect);
+        if (!lease.resize(WRITE_BYTES + Math.min(length, PIECE_MAX_BYTES))) {
+            // Only a large one: small leases of responses can always be revoked, so there is room for the refusal.
+            respond(Answers.text(
+                    UNAVAILABLE, "the server has no memory for this response while it sends others: try again"));
+            return;
+        }
+        response.setStatusCode(answer.status());
+        if (!answer.contentType().isEmpty()) {
+            response.putHeader("Content-Type", answer.contentType());
+        }
+        answer.headers().forEach(response::putHeader);
+        if (isLarge) {
+            response.putHeader("Content-Length", Integer.toString(length));
+        }
+        request.resume();
+        ByteBuffer outside = body.outside();
+        sendRest(outside == null ? Unpooled.wrappedBuffer(body.bytes()) : Unpooled.wrappedBuffer(outside), lease);
+    }
+
+    private void sendRest(ByteBuf rest, Lease lease) {
+        if (response.closed()) {
+            lease.release();
+        } else if (rest.readableBytes() <= PIECE_MAX_BYTES) {
+            response.end(BufferInternal.buffer(rest.slice())).onComplete(sent -> lease.release());
+        } else {
+            response.write(BufferInternal.buffer(rest.readSlice(PIECE_MAX_BYTES)))
+                    .onFailure(fault -> lease.release())
+                    .onSuccess(sent -> {
+                        lease.onProgress();
+                        onLoop(() -> sendRest(rest, lease));
+                    });
+        }
+    }
+
+    @Override
+    public boolean isUpgrade() {
+        return "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
+    }
+
+    @Override
+    public CompletionStage<Socket> socket(SocketReceiver receiver) {
+        CompletableFuture<Socket> opened = new CompletableFuture<>();
+        if (isUpgrade() && answered.compareAndSet(false, true)) {
+            onLoop(() -> {
+                releaseRequest();
+                request.toWebSocket()
+                        .onSuccess(socket -> opened.complete(new VertxSocket(socket, context, receiver)))
+                        .onFailure(opened::completeExceptionally);
+                request.resume();
+            });
+        } else {
+            opened.completeExceptionally(new IllegalStateException("the client asked for no WebSocket"));
+        }
+        return opened;
+    }
+
+    @Override
+    public Stream stream(String contentType, Map<String, String> headers) {
+        answered.set(true);
+        onLoop(() -> {
+            if (isOpen()) {
+                headers.forEach(response::putHeader);
+                response.setChunked(!response.headers().contains("Content-Length"))
+                        .putHeader("Content-Type", contentType);
+            } else {
+                releaseRequest();
+            }
+        });
+        return this;
+    }
+
+    private boolean isOpen() {
+        return !response.closed() && !response.ended();
+    }
+
+    @Override
+    public boolean write(Content piece) {
+        if (unsentBytes.get() >= UNSENT_MAX_BYTES) {
+            return false;
+        }
+        send(piece);
+        return true;
+    }
+
+    @Override
+    public CompletionStage<Void> send(Content piece) {
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        int length = piece.bytes().length;
+        onLoop(() -> {
+            Lease lease = budget.lease(this::disconnect);
+            if (!isOpen() || !lease.resize((long) WRITE_BYTES + length)) {
+                if (isOpen()) {
+                    disconnect();
+                }
+                sent.completeExceptionally(new ClosedChannelException());
+                return;
+            }
+            unsentBytes.addAndGet(length);
+            response.write(Buffer.buffer(piece.bytes()))
+                    .onComplete(result -> {
+                        lease.release();
+                        unsentBytes.addAndGet(-length);
+                    })
+                    .onSuccess(sent::complete)
+                    .onFailure(sent::completeExceptionally);
+        });
+        return sent;
+    }
+
+    @Override
+    public void end() {
+        onLoop(() -> {
+            releaseRequest();
+            if (isOpen()) {
+                response.end();
+            }
+        });
+    }
+
+    @Override
+    public void fail() {
+        onLoop(this::disconnect);
+    }
+}

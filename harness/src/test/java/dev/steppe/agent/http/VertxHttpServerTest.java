@@ -1,0 +1,176 @@
+package dev.steppe.agent.http;
+
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.HttpServer.Request;
+import io.vertx.core.Vertx;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Clients that stall, on real connections to a server with small budgets and a clock that the test moves. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class VertxHttpServerTest {
+    private static final int MIB = 1 << 20;
+    /** More than the buffers of a connection take. */
+    private static final int LARGE_BYTES = 16 * MIB;
+
+    private static final String OK = "HTTP/1.1 200 OK";
+    private static final String BUSY = "HTTP/1.1 503 Service Unavailable";
+
+    private final AtomicLong nowNs = new AtomicLong();
+    private final MemoryBudget requests = new MemoryBudget(16 << 10, MIB, nowNs::get);
+    private final MemoryBudget responses = new MemoryBudget(MIB, MIB, nowNs::get);
+    private final BlockingQueue<Exchange> unanswered = new LinkedBlockingQueue<>();
+    private final List<Socket> sockets = new ArrayList<>();
+    private final Vertx loops = VertxHttpServer.loops();
+    private int port;
+
+    @BeforeEach
+    void listen() throws Exception {
+        VertxHttpServer.Binding binding = new VertxHttpServer.Binding("127.0.0.1", 0, 2 * MIB, requests, responses);
+        port = VertxHttpServer.listen(loops, binding, null, new OpenConnections(100, 100), this::handle)
+                .port();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        VertxHttpServer.close(loops);
+    }
+
+    private void handle(Request request, Exchange exchange) {
+        switch (request.path()) {
+            case "/later" -> unanswered.add(exchange);
+            case "/large" -> exchange.answer(new Answer(200, "", Map.of(), Content.of(largeBody())));
+            default -> exchange.answer(Answers.text(200, "done"));
+        }
+    }
+
+    private static byte[] largeBody() {
+        byte[] body = new byte[LARGE_BYTES];
+        new SplittableRandom(1).nextBytes(body);
+        return body;
+    }
+
+    private Socket send(String line, int announcedBytes, String body) throws IOException {
+        Socket socket = new Socket();
+        sockets.add(socket);
+        socket.setReceiveBufferSize(4_096);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        String head = line + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + announcedBytes + "\r\n\r\n";
+        socket.getOutputStream().write((head + body).getBytes(UTF_8));
+        return socket;
+    }
+
+    private String put(String body) throws IOException {
+        return status(send("PUT /", body.length(), body));
+    }
+
+    private static String status(Socket socket) throws IOException {
+        return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
+    }
+
+    private static void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    @Test
+    void servesSmallRequestsBesideAStalledUploadAndLargeOnesInItsPlace() throws IOException {
+        Socket stalled = send("PUT /", 2 * MIB, " ".repeat(MIB + 1));
+        await(() -> requests.usedBytes() >= MIB);
+        assertEquals(OK, put("{}"));
+        String large = " ".repeat(100_000);
+        assertEquals(BUSY, put(large));
+        do { // The last bytes of the stalled upload may still count as progress.
+            nowNs.addAndGet(MemoryBudget.STALL_NS);
+        } while (!put(large).equals(OK));
+        assertEquals(BUSY, status(stalled));
+        await(() -> requests.usedBytes() == 0);
+    }
+
+    @Test
+    void servesSmallRequestsBesideStalledSmallOnes() throws IOException {
+        Socket stalled = send("PUT /", 30_000, " ".repeat(20_000));
+        await(() -> requests.usedBytes() >= 20_000);
+        assertEquals(OK, put("{}"));
+        assertEquals(BUSY, status(stalled));
+    }
+
+    @Test
+    void countsWhatParsingMakesOfABodyUntilItIsAnswered() throws Exception {
+        String body = "[" + "{},".repeat(10_000) + "{}]";
+        send("PUT /later", body.length(), body);
+        Exchange exchange = unanswered.take();
+        nowNs.addAndGet(MemoryBudget.STALL_NS);
+        assertEquals(BUSY, put(body));
+        exchange.answer(Answers.text(200, "done"));
+        await(() -> requests.usedBytes() == 0);
+        assertEquals(OK, put(body));
+    }
+
+    @Test
+    void refusesABodyWithTooManyBytesOrValues() throws IOException {
+        assertTrue(put(" ".repeat(2 * MIB + 1)).startsWith("HTTP/1.1 413"));
+        assertTrue(put("[" + "0,".repeat(VertxRequestReader.VALUES_MAX) + "0]").startsWith("HTTP/1.1 413"));
+        await(() -> requests.usedBytes() == 0);
+    }
+
+    @Test
+    void countsNoSeparatorsInStringsButThoseThatCouldBeHidden() {
+        assertEquals(2, VertxRequestReader.valueCount("{\"a\": \"[,\\\",//#\\\\\"}".getBytes(UTF_8)));
+        assertEquals(3, VertxRequestReader.valueCount("/* \" */ [1, 2, 3]".getBytes(UTF_8)));
+        assertEquals(3, VertxRequestReader.valueCount("[\"\u0122\", 2, 3]".getBytes(UTF_16LE)));
+    }
+
+    @Test
+    void disconnectsAStalledReaderWhenAnotherNeedsTheMemory() throws IOException {
+        Socket stalled = send("GET /large", 0, "");
+        await(() -> responses.usedBytes() >= LARGE_BYTES);
+        assertEquals(OK, put(""));
+        assertEquals(BUSY, status(send("GET /large", 0, "")));
+        byte[] body = null;
+        while (body == null) { // The stalled connection progresses until its buffers are full.
+            nowNs.addAndGet(MemoryBudget.STALL_NS);
+            body = download();
+        }
+        assertArrayEquals(largeBody(), body);
+        assertTrue(stalled.getInputStream().readAllBytes().length < LARGE_BYTES);
+        await(() -> responses.usedBytes() == 0);
+    }
+
+    private byte @Nullable [] download() throws IOException {
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + "/large").toURL().openConnection();
+        return connection.getResponseCode() == 200 ? connection.getInputStream().readAllBytes() : null;
+    }
+}
