@@ -4,10 +4,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.base.OperatingFault;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
@@ -42,11 +44,20 @@ final class Answers {
                 : json(OK, body.json(), query, headers);
     }
 
-    /** The outcome of a change. */
-    static Answer written(Written written, Query query) {
-        Map<String, String> headers =
-                written.index() == 0 ? Map.of() : Map.of("X-Nomad-Index", Long.toString(written.index()));
+    /** The outcome of a change. {@code warnings} go into a header, and into the body if that has a field for them. */
+    static Answer written(Written written, Query query, List<String> warnings) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        if (written.index() != 0) {
+            headers.put("X-Nomad-Index", Long.toString(written.index()));
+        }
         JsonNode body = written.body();
+        if (!warnings.isEmpty()) {
+            headers.put("X-Nomad-Warnings", String.join("; ", warnings));
+            if (body instanceof ObjectNode object && object.has("Warnings")) {
+                String all = object.path("Warnings").asText() + "\n" + String.join("\n", warnings);
+                object.put("Warnings", all.strip());
+            }
+        }
         return body == null
                 ? new Answer(written.status(), "", headers, Content.NONE)
                 : json(written.status(), body, query, headers);

@@ -3,7 +3,6 @@ package dev.steppe.agent.http;
 import dev.steppe.agent.tls.CertificateWatch;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,57 +10,16 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 
-/** All routes of the API, and what is known to be missing. */
+/** All routes of the API. */
 final class ApiRoutes {
-    private static final int BAD_REQUEST = 400;
-    private static final int NOT_BUILT = 501;
-    private static final String ACL = "/v1/acl/";
-    /** Paths that clients may ask for, and what stands behind them. */
-    private static final Map<String, String> MISSING = missing();
-
     private static final Set<String> OF_AGENT =
             Set.of("/v1/agent/health", "/v1/metrics", "/v1/openapi.json", MonitorRoute.PATH);
 
     private ApiRoutes() {}
 
-    private static Map<String, String> missing() {
-        Map<String, String> missing = new LinkedHashMap<>();
-        missing.put("/v1/client/", "this request to a client");
-        missing.put("/v1/job/", "this request for a job");
-        missing.put("/v1/node/", "this request for a node");
-        missing.put("/v1/volume", "this request for a volume");
-        missing.put("/v1/plugin", "this request for a plugin");
-        missing.put("/v1/service", "service discovery");
-        missing.put("/v1/scaling/", "scaling policies");
-        missing.put("/v1/quota", "quotas");
-        missing.put("/v1/sentinel/", "Sentinel policies");
-        missing.put("/v1/recommendation", "recommendations");
-        missing.put("/v1/agent/", "this request to an agent");
-        missing.put("/v1/operator/", "this request of operators");
-        return missing;
-    }
-
     /** Whether the route is about the agent itself, so that a client answers as well. */
     static boolean isOfAgent(Route route) {
         return OF_AGENT.contains(route.path());
-    }
-
-    /** Why nothing answers at {@code path}; empty if the path means nothing. */
-    static String absence(String path) {
-        if (path.startsWith(ACL)) {
-            return "ACL support disabled";
-        }
-        for (Map.Entry<String, String> one : MISSING.entrySet()) {
-            if (path.startsWith(one.getKey())) {
-                return "Steppe does not serve " + one.getValue();
-            }
-        }
-        return "";
-    }
-
-    /** The status of {@link #absence}. */
-    static int absenceStatus(String path) {
-        return path.startsWith(ACL) ? BAD_REQUEST : NOT_BUILT;
     }
 
     /** The routes over {@code regions}; {@code executor} is that of their feeds. */
@@ -111,6 +69,7 @@ final class ApiRoutes {
                         .subscribe(call, exchange))));
         OpenApi openApi = new OpenApi(routes);
         routes.add(openApi.route());
+        routes.addAll(UnservedRoutes.routes());
         return new RouteTable(routes);
     }
 }

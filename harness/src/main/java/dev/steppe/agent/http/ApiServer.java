@@ -36,7 +36,7 @@ public final class ApiServer implements AutoCloseable {
     private static final int HELD_MAX = 20_000;
     private static final long CERTIFICATE_CHECK_SECONDS = TimeUnit.HOURS.toSeconds(12);
     private static final int FORBIDDEN = 403;
-    private static final int NOT_FOUND = 404;
+
     private static final int WRONG_METHOD = 405;
     private static final int NOT_SERVED = 501;
     private static final int UNAVAILABLE = 503;
@@ -174,10 +174,18 @@ public final class ApiServer implements AutoCloseable {
             Route route = match.route();
             if (route == null) {
                 exchange.answer(
-                        match.isKnown() ? Answers.text(WRONG_METHOD, "Invalid method") : unknown(request.path()));
+                        match.isKnown()
+                                ? Answers.text(WRONG_METHOD, "Invalid method")
+                                : UnservedRoutes.response(request.path()));
                 return;
             }
-            Query query = Query.of(request.query());
+            if (route.endpoint() instanceof Route.Unserved) {
+                exchange.answer(UnservedRoutes.response(route));
+                return;
+            }
+            InputCheck.Passed passed =
+                    InputCheck.of(route, match.parameters(), Query.of(request.query()), request.body());
+            Query query = passed.query();
             String region = query.text("region");
             String address = regions.remoteAddress(region);
             if (!address.isEmpty()) {
@@ -185,7 +193,12 @@ public final class ApiServer implements AutoCloseable {
                 return;
             }
             Call call = new Call(
-                    region.isEmpty() ? own : regions.named(region), regions, match.parameters(), query, request.body());
+                    region.isEmpty() ? own : regions.named(region),
+                    regions,
+                    match.parameters(),
+                    query,
+                    request.body(),
+                    route.inputs());
             boolean isOfTask = route.path().startsWith(TaskRoutes.PREFIX);
             if (!isOfTask
                     && !ApiRoutes.isOfAgent(route)
@@ -196,7 +209,7 @@ public final class ApiServer implements AutoCloseable {
                     ? TaskRoutes.remoteAddress(call)
                     : route.path().equals(MonitorRoute.PATH) ? MonitorRoute.remoteAddress(call) : "";
             if (address.isEmpty()) {
-                answer(route.endpoint(), call, request, exchange);
+                answer(route.endpoint(), call, passed.warnings(), request, exchange);
             } else {
                 forwarder.forward(address, request, exchange);
             }
@@ -207,14 +220,7 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    private static Answer unknown(String path) {
-        String absence = ApiRoutes.absence(path);
-        return absence.isEmpty()
-                ? new Answer(NOT_FOUND, "", Map.of(), Content.NONE)
-                : Answers.text(ApiRoutes.absenceStatus(path), absence);
-    }
-
-    private void answer(Endpoint endpoint, Call call, Request request, Exchange exchange) {
+    private void answer(Endpoint endpoint, Call call, List<String> warnings, Request request, Exchange exchange) {
         if (endpoint instanceof Route.Read read) {
             reads.answer(read, call, request, exchange);
         } else if (endpoint instanceof Route.Report report) {
@@ -229,7 +235,7 @@ public final class ApiServer implements AutoCloseable {
             write.write()
                     .apply(call)
                     .whenComplete((written, fault) -> exchange.answer(
-                            fault == null ? Answers.written(written, call.query()) : Answers.refusal(fault)));
+                            fault == null ? Answers.written(written, call.query(), warnings) : Answers.refusal(fault)));
         } else if (endpoint instanceof Route.Streaming streaming) {
             streaming.start().begin(call, exchange);
         }

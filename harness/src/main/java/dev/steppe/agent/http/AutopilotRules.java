@@ -30,6 +30,19 @@ record AutopilotRules(boolean removesDead, long silentMaxMs, long missingMax, in
     private static final List<String> FLAGS =
             List.of(CLEANUP, "EnableRedundancyZones", "DisableUpgradeMigration", "EnableCustomUpgrades");
 
+    /** Of a request. */
+    static final List<Field> FIELDS = List.of(
+            Field.flag(CLEANUP),
+            Field.any(SILENCE),
+            Field.any(MISSING),
+            Field.any(VOTERS),
+            Field.any(STABILIZATION),
+            Field.any("EnableRedundancyZones"),
+            Field.any("DisableUpgradeMigration"),
+            Field.any("EnableCustomUpgrades"),
+            Field.computed("CreateIndex"),
+            Field.computed("ModifyIndex"));
+
     static AutopilotRules of(StateView view) {
         return of(Description.stored(view.keyValue(KEY)));
     }

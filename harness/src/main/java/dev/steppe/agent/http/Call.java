@@ -1,9 +1,12 @@
 package dev.steppe.agent.http;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.model.job.JobKey;
 import java.io.IOException;
 import java.util.Map;
@@ -14,8 +17,9 @@ import java.util.Map;
  * @param region the region that it concerns
  * @param regions all regions that can be reached
  * @param path the values of the parameters in the path
+ * @param inputs what the route has declared
  */
-record Call(Region region, Regions regions, Map<String, String> path, Query query, Content body) {
+record Call(Region region, Regions regions, Map<String, String> path, Query query, Content body, Inputs inputs) {
     private static final int BAD_REQUEST = 400;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -48,11 +52,32 @@ record Call(Region region, Regions regions, Map<String, String> path, Query quer
         return first < bytes.length && bytes[first] == '{' ? parsed() : MissingNode.getInstance();
     }
 
+    /** The flags and numbers at the top of the body, read without building the rest, which may be a large job. */
+    JsonNode options() {
+        ObjectNode options = MAPPER.createObjectNode();
+        try (JsonParser parser = InputCheck.JSON.createParser(body.bytes())) {
+            parser.nextToken();
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                Field field = Field.find(inputs.fields(), parser.currentName());
+                JsonToken value = parser.nextToken();
+                if (field != null && value.isBoolean()) {
+                    options.put(field.name(), parser.getBooleanValue());
+                } else if (field != null && value == JsonToken.VALUE_NUMBER_INT) {
+                    options.put(field.name(), parser.getLongValue());
+                }
+                parser.skipChildren();
+            }
+        } catch (IOException malformed) {
+            throw new RequestRefused(BAD_REQUEST, "the body is no JSON");
+        }
+        return options;
+    }
+
     /** The same as {@link #json}, but a refusal quotes nothing of the body. */
     JsonNode secretJson() {
         JsonNode node;
         try {
-            node = MAPPER.readTree(body.bytes());
+            node = inputs.respell(parsed(body.bytes()));
         } catch (IOException malformed) {
             node = null;
         }
@@ -64,7 +89,7 @@ record Call(Region region, Regions regions, Map<String, String> path, Query quer
 
     private JsonNode parsed() {
         try {
-            return parsed(body.bytes());
+            return inputs.respell(parsed(body.bytes()));
         } catch (JsonProcessingException e) {
             throw new RequestRefused(BAD_REQUEST, "the body is no JSON: " + e.getOriginalMessage());
         } catch (IOException e) {

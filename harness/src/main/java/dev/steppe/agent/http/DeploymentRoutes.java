@@ -50,14 +50,18 @@ final class DeploymentRoutes {
                                 DeploymentRoutes::allocations)
                         .shared(),
                 change("fail", "fails a deployment", DeploymentRoutes::fail),
-                change("pause", "pauses a deployment, or resumes it", DeploymentRoutes::pause),
-                change("promote", "promotes canaries", DeploymentRoutes::promote),
+                change("pause", "pauses a deployment, or resumes it", DeploymentRoutes::pause)
+                        .reading(Field.flag("Pause")),
+                change("promote", "promotes canaries", DeploymentRoutes::promote)
+                        .reading(Field.flag("All"), Field.list("Groups"), Field.computed("PromotedAt")),
                 change("unblock", "ends the wait for other regions", DeploymentRoutes::unblock),
-                change("allocation-health", "sets the health of allocations", DeploymentRoutes::setHealth));
+                change("allocation-health", "sets the health of allocations", DeploymentRoutes::setHealth)
+                        .reading(Field.list("HealthyAllocationIDs"), Field.list("UnhealthyAllocationIDs")));
     }
 
     private static Route change(String verb, String summary, Function<Call, CompletionStage<Written>> write) {
-        return Route.write("PUT", "/v1/deployment/" + verb + "/{id}", summary, "DeploymentWritten", write);
+        return Route.write("PUT", "/v1/deployment/" + verb + "/{id}", summary, "DeploymentWritten", write)
+                .reading(Field.ofPath("DeploymentID", "id"));
     }
 
     private static Found list(Call call, RegionState state) {

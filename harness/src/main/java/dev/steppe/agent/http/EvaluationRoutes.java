@@ -36,11 +36,12 @@ final class EvaluationRoutes {
                         .shared()
                         .with("prefix", "job", "status", "filter", "per_page", "next_token", "reverse"),
                 Route.write(
-                        "DELETE",
-                        "/v1/evaluations",
-                        "deletes evaluations while planning is paused",
-                        "EvaluationsDeleted",
-                        EvaluationRoutes::delete),
+                                "DELETE",
+                                "/v1/evaluations",
+                                "deletes evaluations while planning is paused",
+                                "EvaluationsDeleted",
+                                EvaluationRoutes::delete)
+                        .reading(Field.list("EvalIDs"), Field.text("Filter")),
                 Route.read("/v1/evaluations/count", "counts evaluations", "EvaluationCount", EvaluationRoutes::count)
                         .shared()
                         .with("prefix", "job", "status", "filter"),

@@ -42,7 +42,12 @@ final class FuzzySearch {
 
     static Route route() {
         return Route.write(
-                "PUT", "/v1/search/fuzzy", "finds rows by a part of their name", "FuzzyResult", FuzzySearch::answer);
+                        "PUT",
+                        "/v1/search/fuzzy",
+                        "finds rows by a part of their name",
+                        "FuzzyResult",
+                        FuzzySearch::answer)
+                .reading(Field.text("Text"), Field.text("Context"), SearchRoutes.ALLOW_STALE);
     }
 
     private static CompletionStage<Written> answer(Call call) {

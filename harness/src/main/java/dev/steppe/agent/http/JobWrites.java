@@ -39,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Routes that submit, plan, change and stop jobs. */
@@ -47,6 +48,35 @@ final class JobWrites {
     private static final int ERROR = 500;
     static final String NO_JOB = "job not found";
     private static final long START_WAIT_SECONDS = 2;
+    private static final int ATTEMPTS_MAX = 16;
+
+    private static final Field JOB_ID = Field.ofPath("JobID", "job");
+    static final Field POLICY_OVERRIDE = Field.warned("PolicyOverride", "Steppe has no Sentinel policies");
+    /** Of every request that {@link JobRequest} reads. */
+    private static final List<Field> JOB_FIELDS =
+            List.of(Field.any("Job"), Field.text("Region"), Field.text("Namespace"));
+
+    private static final List<Field> PRESERVATION_FIELDS =
+            List.of(Field.flag("PreserveCounts"), Field.flag("PreserveResources"));
+    /** Clients send the body of a submission for a plan or a validation as well. */
+    private static final Field UNSTORED_SOURCE = Field.inert("Submission", "the source is stored only with the job");
+
+    private static final List<Field> SUBMISSION_FIELDS = List.of(
+            Field.flag("EnforceIndex"),
+            Field.number("JobModifyIndex"),
+            Field.object("CheckIndexes"),
+            Field.object(
+                    "Submission",
+                    Field.text("Source"),
+                    Field.text("Format"),
+                    Field.object("VariableFlags"),
+                    Field.text("Variables"),
+                    Field.computed("JobID"),
+                    Field.computed("Namespace"),
+                    Field.computed("Version"),
+                    Field.computed("JobIndex"),
+                    Field.computed("JobModifyIndex")),
+            POLICY_OVERRIDE);
 
     private final LongSupplier wallClock;
 
@@ -55,38 +85,65 @@ final class JobWrites {
     }
 
     List<Route> routes() {
+        return Stream.concat(submissions().stream(), changes().stream()).toList();
+    }
+
+    private List<Route> submissions() {
         return List.of(
-                Route.write("PUT", "/v1/jobs", "submits a job", "JobWritten", this::submit),
-                Route.write("PUT", "/v1/job/{job}", "submits a job", "JobWritten", this::submit),
+                Route.write("PUT", "/v1/jobs", "submits a job", "JobWritten", this::submit)
+                        .reading(JOB_FIELDS)
+                        .reading(SUBMISSION_FIELDS)
+                        .reading(PRESERVATION_FIELDS),
+                Route.write("PUT", "/v1/job/{job}", "submits a job", "JobWritten", this::submit)
+                        .reading(JOB_FIELDS)
+                        .reading(SUBMISSION_FIELDS)
+                        .reading(PRESERVATION_FIELDS),
                 Route.write(
-                        "PUT",
-                        "/v1/job/{job}/plan",
-                        "tells what a submission would do, and changes nothing",
-                        "JobPlan",
-                        this::plan),
+                                "PUT",
+                                "/v1/job/{job}/plan",
+                                "tells what a submission would do, and changes nothing",
+                                "JobPlan",
+                                this::plan)
+                        .reading(JOB_FIELDS)
+                        .reading(PRESERVATION_FIELDS)
+                        .reading(Field.flag("Diff"), POLICY_OVERRIDE, UNSTORED_SOURCE),
                 Route.write(
-                        "PUT",
-                        "/v1/validate/job",
-                        "checks a job, and changes nothing",
-                        "JobValidation",
-                        this::validate),
+                                "PUT",
+                                "/v1/validate/job",
+                                "checks a job, and changes nothing",
+                                "JobValidation",
+                                this::validate)
+                        .reading(JOB_FIELDS)
+                        .reading(UNSTORED_SOURCE));
+    }
+
+    private List<Route> changes() {
+        return List.of(
                 Route.write("DELETE", "/v1/job/{job}", "stops a job", "JobWritten", this::stop)
-                        .with("purge", "global", "eval_priority"),
+                        .with("purge", "global", "eval_priority", "no_shutdown_delay"),
                 Route.write(
-                        "PUT", "/v1/job/{job}/revert", "submits an earlier version again", "JobWritten", this::revert),
+                                "PUT",
+                                "/v1/job/{job}/revert",
+                                "submits an earlier version again",
+                                "JobWritten",
+                                this::revert)
+                        .reading(JOB_ID, Field.number("JobVersion"), Field.number("EnforcePriorVersion")),
                 Route.write(
-                        "PUT",
-                        "/v1/job/{job}/stable",
-                        "makes a version stable, or not",
-                        "JobWritten",
-                        JobWrites::stable),
-                Route.write("PUT", "/v1/job/{job}/evaluate", "evaluates a job now", "JobWritten", this::evaluate),
+                                "PUT",
+                                "/v1/job/{job}/stable",
+                                "makes a version stable, or not",
+                                "JobWritten",
+                                JobWrites::stable)
+                        .reading(JOB_ID, Field.number("JobVersion"), Field.flag("Stable")),
+                Route.write("PUT", "/v1/job/{job}/evaluate", "evaluates a job now", "JobWritten", this::evaluate)
+                        .reading(JOB_ID, Field.object("EvalOptions", Field.flag("ForceReschedule"))),
                 Route.write(
                                 "PUT",
                                 "/v1/job/{job}/dispatch",
                                 "starts a child of a parameterized job, once for each idempotency_token",
                                 "JobDispatched",
                                 this::dispatch)
+                        .reading(JOB_ID, Field.object("Meta"), Field.text("Payload"), Field.text("IdPrefixTemplate"))
                         .with("idempotency_token"),
                 Route.write(
                         "PUT",
@@ -94,7 +151,8 @@ final class JobWrites {
                         "starts a child of a periodic job now",
                         "JobWritten",
                         this::launch),
-                Route.write("PUT", "/v1/job/{job}/versions/{tag}/tag", "names a version", "VersionTag", this::tag),
+                Route.write("PUT", "/v1/job/{job}/versions/{tag}/tag", "names a version", "VersionTag", this::tag)
+                        .reading(Field.number("Version"), Field.text("Description")),
                 Route.write("DELETE", "/v1/job/{job}/versions/{tag}/tag", "removes a name", "VersionTag", this::untag));
     }
 
@@ -104,7 +162,11 @@ final class JobWrites {
             long checkIndex,
             SortedMap<String, Long> checkIndexes,
             Region region,
-            @Nullable JobSource source) {}
+            @Nullable JobSource source) {
+        Submitted with(Job newJob, long newCheckIndex) {
+            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source);
+        }
+    }
 
     private static JobRequest request(Call call) {
         try {
@@ -139,15 +201,55 @@ final class JobWrites {
     private static Region region(Call call, String wanted, @Nullable Multiregion multiregion) {
         boolean isOwn = !call.query().text("region").isEmpty()
                 || wanted.isEmpty()
-                || (wanted.equals("global") && !call.regions().has(wanted));
+                || (wanted.equals(Regions.DEFAULT_NAME) && !call.regions().has(wanted));
         Region region = isOwn ? call.region() : call.regions().named(wanted);
         return multiregion == null || multiregion.regionNames().contains(region.name())
                 ? region
                 : call.regions().named(multiregion.regionNames().get(0));
     }
 
+    private static Preservation preservation(JsonNode options) {
+        return new Preservation(
+                options.path("PreserveCounts").asBoolean(),
+                options.path("PreserveResources").asBoolean());
+    }
+
     private CompletionStage<Written> submit(Call call) {
         Submitted submitted = submitted(call);
+        Preservation preservation = preservation(call.options());
+        return preservation.isEmpty()
+                ? submit(submitted)
+                : submitted
+                        .region()
+                        .newestState()
+                        .thenCompose(state -> submitPreserving(submitted, preservation, state, ATTEMPTS_MAX));
+    }
+
+    /** Submits on condition that the job is still as in {@code state}; if it was changed meanwhile, starts again. */
+    private CompletionStage<Written> submitPreserving(
+            Submitted submitted, Preservation preservation, RegionState state, int attempts) {
+        JobKey key = submitted.job().key();
+        Job job = preserved(submitted.job(), preservation, state);
+        if (submitted.checkIndex() != Command.ANY_INDEX || job.multiregion() != null) {
+            return submit(submitted.with(job, submitted.checkIndex()));
+        }
+        long readIndex = checkIndex(state.view(), key);
+        return CompletableFuture.completedFuture(submitted.with(job, readIndex))
+                .thenCompose(this::submit)
+                .exceptionallyCompose(fault -> submitted
+                        .region()
+                        .newestState()
+                        .thenCompose(newer -> attempts > 1 && checkIndex(newer.view(), key) != readIndex
+                                ? submitPreserving(submitted, preservation, newer, attempts - 1)
+                                : CompletableFuture.failedStage(fault)));
+    }
+
+    private static Job preserved(Job job, Preservation preservation, RegionState state) {
+        JobVersion current = preservation.isEmpty() ? null : new JobWriter(state.rows()).newest(job.key());
+        return current == null ? job : preservation.apply(current.spec(), job);
+    }
+
+    private CompletionStage<Written> submit(Submitted submitted) {
         Region region = submitted.region();
         Job job = submitted.job();
         new Namespaces(region.feed().state()).admit(job);
@@ -262,7 +364,9 @@ final class JobWrites {
         Submitted submitted = submitted(call);
         Region region = submitted.region();
         RegionState state = region.feed().state();
-        Job job = submitted.job();
+        JsonNode options = call.options();
+        Job whole = preserved(submitted.job(), preservation(options), state);
+        Job job = whole;
         new Namespaces(state).admit(job);
         DryRun run = region.access().explain(job);
         if (!run.refusal().isEmpty()) {
@@ -271,12 +375,15 @@ final class JobWrites {
         Multiregion multiregion = job.multiregion();
         if (multiregion != null) {
             for (Multiregion.RegionSpec one : multiregion.regions()) {
-                job = one.name().equals(region.name()) ? Interpolation.copyFor(submitted.job(), one) : job;
+                job = one.name().equals(region.name()) ? Interpolation.copyFor(whole, one) : job;
             }
         }
         JobVersion current = state.view().job(job.key());
         job = current == null ? job : Interpolation.successor(current.spec(), job);
         ObjectNode plan = new PlanWriter(state.rows()).plan(run, current, job, wallClock.getAsLong());
+        if (!options.path("Diff").asBoolean(true)) {
+            plan.putNull("Diff");
+        }
         plan.put("CheckIndex", checkIndex(state.view(), job.key()));
         return CompletableFuture.completedFuture(new Written(state.view().index(), plan));
     }

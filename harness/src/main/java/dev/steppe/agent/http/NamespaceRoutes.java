@@ -22,6 +22,19 @@ final class NamespaceRoutes {
     private static final List<String> CAPABILITIES =
             List.of("EnabledTaskDrivers", "DisabledTaskDrivers", "EnabledNetworkModes", "DisabledNetworkModes");
 
+    private static final List<Field> FIELDS = List.of(
+            Field.text("Name"),
+            Field.text("Description"),
+            Field.text("Quota"),
+            Field.object("Meta"),
+            Field.object("Capabilities", CAPABILITIES.stream().map(Field::list).toArray(Field[]::new)),
+            Field.any("NodePoolConfiguration"),
+            Field.any("VaultConfiguration"),
+            Field.any("ConsulConfiguration"),
+            Field.computed("CreateIndex"),
+            Field.computed("ModifyIndex"),
+            Field.computed("Hash"));
+
     private NamespaceRoutes() {}
 
     static List<Route> routes() {
@@ -29,8 +42,10 @@ final class NamespaceRoutes {
                 Route.read("/v1/namespaces", "lists namespaces", "Namespace[]", NamespaceRoutes::list)
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
                 Route.read("/v1/namespace/{name}", "shows a namespace", "Namespace", NamespaceRoutes::show),
-                Route.write("PUT", "/v1/namespace", "creates or changes a namespace", "", NamespaceRoutes::put),
-                Route.write("PUT", "/v1/namespace/{name}", "creates or changes a namespace", "", NamespaceRoutes::put),
+                Route.write("PUT", "/v1/namespace", "creates or changes a namespace", "", NamespaceRoutes::put)
+                        .reading(FIELDS),
+                Route.write("PUT", "/v1/namespace/{name}", "creates or changes a namespace", "", NamespaceRoutes::put)
+                        .reading(FIELDS),
                 Route.write(
                         "DELETE", "/v1/namespace/{name}", "deletes an unused namespace", "", NamespaceRoutes::delete));
     }

@@ -34,6 +34,19 @@ final class NodePoolRoutes {
     private static final String NO_POOL = "node pool not found";
     private static final String KEY_PREFIX = "node-pool/";
 
+    private static final List<Field> FIELDS = List.of(
+            Field.text("Name"),
+            Field.text("Description"),
+            Field.object("Meta"),
+            Field.object(
+                    "SchedulerConfiguration",
+                    Field.text("SchedulerAlgorithm"),
+                    Field.flag("MemoryOversubscriptionEnabled")),
+            Field.warned("NodeIdentityTTL", "nodes are identified by their certificates"),
+            Field.computed("CreateIndex"),
+            Field.computed("ModifyIndex"),
+            Field.computed("Hash"));
+
     private NodePoolRoutes() {}
 
     static List<Route> routes() {
@@ -41,8 +54,10 @@ final class NodePoolRoutes {
                 Route.read("/v1/node/pools", "lists node pools", "NodePool[]", NodePoolRoutes::list)
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
                 Route.read("/v1/node/pool/{pool}", "shows a node pool", "NodePool", NodePoolRoutes::show),
-                Route.write("PUT", "/v1/node/pools", "creates or changes a node pool", "", NodePoolRoutes::put),
-                Route.write("PUT", "/v1/node/pool/{pool}", "creates or changes a node pool", "", NodePoolRoutes::put),
+                Route.write("PUT", "/v1/node/pools", "creates or changes a node pool", "", NodePoolRoutes::put)
+                        .reading(FIELDS),
+                Route.write("PUT", "/v1/node/pool/{pool}", "creates or changes a node pool", "", NodePoolRoutes::put)
+                        .reading(FIELDS),
                 Route.write(
                         "DELETE", "/v1/node/pool/{pool}", "deletes an unused node pool", "", NodePoolRoutes::delete));
     }

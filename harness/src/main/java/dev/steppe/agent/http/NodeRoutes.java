@@ -57,13 +57,19 @@ final class NodeRoutes {
                                 "drains a node, or ends that",
                                 "NodeWritten",
                                 NodeRoutes::drain)
+                        .reading(
+                                Field.ofPath("NodeID", "id"),
+                                Field.object("DrainSpec", Field.number("Deadline"), Field.flag("IgnoreSystemJobs")),
+                                Field.flag("MarkEligible"),
+                                Field.object("Meta"))
                         .with("enable"),
                 Route.write(
-                        "PUT",
-                        "/v1/node/{id}/eligibility",
-                        "sets whether a node takes new allocations",
-                        "NodeWritten",
-                        NodeRoutes::setEligibility),
+                                "PUT",
+                                "/v1/node/{id}/eligibility",
+                                "sets whether a node takes new allocations",
+                                "NodeWritten",
+                                NodeRoutes::setEligibility)
+                        .reading(Field.ofPath("NodeID", "id"), Field.text("Eligibility")),
                 Route.write(
                         "PUT",
                         "/v1/node/{id}/evaluate",

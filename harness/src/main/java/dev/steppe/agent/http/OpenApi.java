@@ -80,14 +80,13 @@ final class OpenApi {
         if (route.endpoint() instanceof Route.Read) {
             OF_READS.forEach(name -> parameter(parameters, name, "query"));
         }
-        route.parameters().forEach(name -> parameter(parameters, name, "query"));
-        if (route.method().equals("PUT")) {
+        route.inputs().parameters().forEach(name -> parameter(parameters, name, "query"));
+        if (!route.inputs().fields().isEmpty()) {
             operation
                     .putObject("requestBody")
                     .putObject("content")
                     .putObject("application/json")
-                    .putObject("schema")
-                    .put("type", "object");
+                    .set("schema", schema(route.inputs().fields()));
         }
         ObjectNode responses = operation.putObject("responses");
         ObjectNode done = responses.putObject("200").put("description", "done");
@@ -102,6 +101,28 @@ final class OpenApi {
         ObjectNode parameter = parameters.addObject().put("name", name).put("in", place);
         parameter.put("required", place.equals("path"));
         parameter.putObject("schema").put("type", "string");
+    }
+
+    /** The schema of an object with {@code fields}. */
+    private static ObjectNode schema(List<Field> fields) {
+        ObjectNode object = JsonNodeFactory.instance.objectNode().put("type", "object");
+        for (Field field : fields) {
+            ObjectNode schema = field.type() == Field.Type.OBJECT ? schema(field.fields()) : object.objectNode();
+            if (field.type() != Field.Type.ANY) {
+                schema.put("type", field.type().name().toLowerCase(Locale.ROOT));
+            }
+            if (field.type() == Field.Type.ARRAY) {
+                schema.set("items", field.fields().isEmpty() ? object.objectNode() : schema(field.fields()));
+            }
+            switch (field.use()) {
+                case READ -> {}
+                case PATH -> schema.put("description", "the same as " + field.detail() + " in the path");
+                case QUERY -> schema.put("description", "the same as " + field.detail() + " in the query");
+                case WARNED, INERT -> schema.put("description", "no effect: " + field.detail());
+            }
+            object.withObjectProperty("properties").set(field.name(), schema);
+        }
+        return object;
     }
 
     /** The schema that a route names. */

@@ -83,6 +83,7 @@ final class OperatorRoutes {
                                 "sets by which rules servers are judged; false if others did so since entry cas",
                                 "boolean",
                                 OperatorRoutes::setAutopilot)
+                        .reading(AutopilotRules.FIELDS)
                         .with("cas"));
     }
 
@@ -99,6 +100,19 @@ final class OperatorRoutes {
                                 "sets how the region schedules",
                                 "SchedulerConfigurationWritten",
                                 OperatorRoutes::setScheduler)
+                        .reading(
+                                Field.text("SchedulerAlgorithm"),
+                                Field.object(
+                                        "PreemptionConfig",
+                                        Field.flag("SystemSchedulerEnabled"),
+                                        Field.flag("SysBatchSchedulerEnabled"),
+                                        Field.flag("BatchSchedulerEnabled"),
+                                        Field.flag("ServiceSchedulerEnabled")),
+                                Field.flag("MemoryOversubscriptionEnabled"),
+                                Field.flag("RejectJobRegistration"),
+                                Field.flag("PauseEvalBroker"),
+                                Field.computed("CreateIndex"),
+                                Field.computed("ModifyIndex"))
                         .with("cas"),
                 Route.write("PUT", "/v1/system/gc", "collects everything that has ended", "", OperatorRoutes::collect),
                 Route.write(

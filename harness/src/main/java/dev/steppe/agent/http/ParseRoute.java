@@ -23,7 +23,8 @@ final class ParseRoute {
 
     static Route route() {
         return Route.write(
-                "PUT", "/v1/jobs/parse", "turns a job file in HCL into a job in JSON", "Job", ParseRoute::parse);
+                        "PUT", "/v1/jobs/parse", "turns a job file in HCL into a job in JSON", "Job", ParseRoute::parse)
+                .reading(Field.text("JobHCL"), Field.text("Variables"), Field.flag("Canonicalize"));
     }
 
     private static CompletionStage<Written> parse(Call call) {

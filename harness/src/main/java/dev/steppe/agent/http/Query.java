@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The parameters of a request. Some clients send a parameter twice: the first one counts. Immutable. */
 final class Query {
@@ -14,6 +15,9 @@ final class Query {
     /** The longest time for which a read waits for a change, and how long it waits by default. */
     static final long WAIT_MAX_MS = 300_000;
 
+    private static final Set<String> ZERO_VALUES = Set.of("", "0", "false", "False", "FALSE");
+
+    /** A name without an equals sign has no values. */
     private final Map<String, List<String>> parameters;
 
     private Query(Map<String, List<String>> parameters) {
@@ -27,9 +31,10 @@ final class Query {
             if (!part.isEmpty()) {
                 int equals = part.indexOf('=');
                 String name = equals < 0 ? part : part.substring(0, equals);
-                parameters
-                        .computeIfAbsent(decoded(name), unused -> new ArrayList<>())
-                        .add(equals < 0 ? "" : decoded(part.substring(equals + 1)));
+                List<String> values = parameters.computeIfAbsent(decoded(name), unused -> new ArrayList<>());
+                if (equals >= 0) {
+                    values.add(decoded(part.substring(equals + 1)));
+                }
             }
         }
         return new Query(parameters);
@@ -46,12 +51,39 @@ final class Query {
     /** The first value; empty if absent. */
     String text(String name) {
         List<String> values = parameters.get(name);
-        return values == null ? "" : values.get(0);
+        return values == null || values.isEmpty() ? "" : values.get(0);
     }
 
     /** All values. */
     List<String> texts(String name) {
         return List.copyOf(parameters.getOrDefault(name, List.of()));
+    }
+
+    /** The parameters that request something: all but those that are empty, 0 or false. A name alone is a set flag. */
+    List<String> namesWithValues() {
+        List<String> names = new ArrayList<>();
+        parameters.forEach((name, values) -> {
+            if (values.isEmpty() || !ZERO_VALUES.containsAll(values)) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+
+    /** The same with {@code value} for the parameter {@code name}. */
+    Query with(String name, String value) {
+        Map<String, List<String>> changed = new LinkedHashMap<>(parameters);
+        changed.put(name, List.of(value));
+        return new Query(changed);
+    }
+
+    /** One of {@code choices}; empty if absent. */
+    String choice(String name, String... choices) {
+        String text = text(name);
+        if (!text.isEmpty() && !List.of(choices).contains(text)) {
+            throw new RequestRefused(BAD_REQUEST, name + " must be " + String.join(" or ", choices));
+        }
+        return text;
     }
 
     boolean has(String name) {

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The regions that the API reaches, by name. Immutable. */
 final class Regions {
+    /** The region that clients name if their user named none. */
+    static final String DEFAULT_NAME = "global";
+
     private static final int ERROR = 500;
 
     private final Map<String, Region> byName;

@@ -48,7 +48,8 @@ final class RolloutRoutes {
         verbs.put("release", "ends the wait for approvals, time or other regions");
         verbs.put("abort", "fails a rollout in all regions that have not completed it");
         verbs.forEach((verb, summary) -> routes.add(
-                Route.write("PUT", "/v1/rollout/{job}/" + verb, summary, "Rollout", call -> command(call, verb))));
+                Route.write("PUT", "/v1/rollout/{job}/" + verb, summary, "Rollout", call -> command(call, verb))
+                        .reading(Field.text("Region"))));
         routes.add(Route.write(
                 "PUT",
                 "/v1/rollout/{job}/retry",

@@ -2,7 +2,6 @@ package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.http.RegionState.Table;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -18,11 +17,16 @@ import org.jspecify.annotations.Nullable;
  * @param method {@code GET}, {@code PUT} (which stands for {@code POST} as well) or {@code DELETE}
  * @param path with parameters in braces, such as {@code /v1/job/{job}/plan}
  * @param summary one clause for the documentation
- * @param parameters names of the parameters in the query, without those that every read has
+ * @param inputs the parameters of the query and the fields of the body that it reads; any other is rejected
  * @param result schema of the answer; ends with {@code []} if it is a list, empty if it has no body
  * @param endpoint computes the answer
  */
-record Route(String method, String path, String summary, List<String> parameters, String result, Endpoint endpoint) {
+record Route(String method, String path, String summary, Inputs inputs, String result, Endpoint endpoint) {
+    /** A route that reads {@code parameters} of the query, and no body. */
+    Route(String method, String path, String summary, List<String> parameters, String result, Endpoint endpoint) {
+        this(method, path, summary, Inputs.NONE.withParameters(parameters), result, endpoint);
+    }
+
     /** How a route answers. */
     sealed interface Endpoint {}
 
@@ -47,6 +51,9 @@ record Route(String method, String path, String summary, List<String> parameters
 
     /** Answers without an end. */
     record Streaming(StreamStart start) implements Endpoint {}
+
+    /** Belongs to Nomad's API and is not served; the summary names the missing feature. */
+    record Unserved() implements Endpoint {}
 
     /** Begins a stream. */
     @FunctionalInterface
@@ -95,14 +102,21 @@ record Route(String method, String path, String summary, List<String> parameters
 
     private Route sharing(Set<Table> tables) {
         return endpoint instanceof Read own
-                ? new Route(method, path, summary, parameters, result, new Read(own.read(), tables))
+                ? new Route(method, path, summary, inputs, result, new Read(own.read(), tables))
                 : this;
     }
 
     /** The same route with these parameters in its query. */
     Route with(String... names) {
-        List<String> all = new ArrayList<>(parameters);
-        all.addAll(List.of(names));
-        return new Route(method, path, summary, List.copyOf(all), result, endpoint);
+        return new Route(method, path, summary, inputs.withParameters(List.of(names)), result, endpoint);
+    }
+
+    /** The same route with these fields in its body. */
+    Route reading(Field... fields) {
+        return reading(List.of(fields));
+    }
+
+    Route reading(List<Field> fields) {
+        return new Route(method, path, summary, inputs.withFields(fields), result, endpoint);
     }
 }

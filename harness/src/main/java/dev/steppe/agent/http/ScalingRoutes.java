@@ -49,11 +49,20 @@ final class ScalingRoutes {
                         "JobScale",
                         ScalingRoutes::show),
                 Route.write(
-                        "PUT",
-                        "/v1/job/{job}/scale",
-                        "changes the count of a group; without Count, only records an event",
-                        "JobWritten",
-                        this::scale));
+                                "PUT",
+                                "/v1/job/{job}/scale",
+                                "changes the count of a group; without Count, only records an event",
+                                "JobWritten",
+                                this::scale)
+                        .reading(
+                                Field.number("Count"),
+                                Field.object(
+                                        "Target", Field.text("Group"), Field.ofPath("Job", "job"), Inputs.NAMESPACE),
+                                Field.text("Message"),
+                                Field.flag("Error"),
+                                Field.object("Meta"),
+                                Field.number("JobModifyIndex"),
+                                JobWrites.POLICY_OVERRIDE));
     }
 
     private static String keyOf(JobKey job) {

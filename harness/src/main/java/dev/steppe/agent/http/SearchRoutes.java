@@ -20,11 +20,18 @@ final class SearchRoutes {
     /** Matches of each kind in an answer. */
     private static final int MATCHES_MAX = 20;
 
+    static final Field ALLOW_STALE = Field.inert("AllowStale", "the server that takes a search answers it");
+
     private SearchRoutes() {}
 
     static List<Route> routes() {
         return List.of(Route.write(
-                "PUT", "/v1/search", "finds rows by the beginning of their id", "SearchResult", SearchRoutes::search));
+                        "PUT",
+                        "/v1/search",
+                        "finds rows by the beginning of their id",
+                        "SearchResult",
+                        SearchRoutes::search)
+                .reading(Field.text("Prefix"), Field.text("Context"), ALLOW_STALE));
     }
 
     private static CompletionStage<Written> search(Call call) {

@@ -57,17 +57,19 @@ final class TaskRoutes {
                         "LogFrame",
                         new Route.Streaming(this::logs)),
                 Route.write(
-                        "PUT",
-                        "/v1/client/allocation/{id}/restart",
-                        "starts tasks again",
-                        "ClientAnswer",
-                        TaskRoutes::restart),
+                                "PUT",
+                                "/v1/client/allocation/{id}/restart",
+                                "starts tasks again",
+                                "ClientAnswer",
+                                TaskRoutes::restart)
+                        .reading(Field.text("TaskName")),
                 Route.write(
-                        "PUT",
-                        "/v1/client/allocation/{id}/signal",
-                        "sends a signal to tasks",
-                        "ClientAnswer",
-                        TaskRoutes::signal));
+                                "PUT",
+                                "/v1/client/allocation/{id}/signal",
+                                "sends a signal to tasks",
+                                "ClientAnswer",
+                                TaskRoutes::signal)
+                        .reading(Field.text("Task"), Field.text("Signal")));
         return routes;
     }
 

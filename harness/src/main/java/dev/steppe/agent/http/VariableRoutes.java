@@ -39,6 +39,14 @@ final class VariableRoutes {
                                 "writes or locks a variable; status 409 if cas is not its index, or a lock forbids it",
                                 "Variable",
                                 call -> VariableWrites.put(call, path(call), wallClock))
+                        .reading(
+                                Field.text("Path"),
+                                Field.object("Items"),
+                                Field.object("Lock", Field.text("ID"), Field.text("TTL"), Field.text("LockDelay")),
+                                Field.computed("CreateIndex"),
+                                Field.computed("ModifyIndex"),
+                                Field.computed("CreateTime"),
+                                Field.computed("ModifyTime"))
                         .with("cas", "lock-acquire", "lock-renew", "lock-release"),
                 Route.write(
                                 "DELETE",

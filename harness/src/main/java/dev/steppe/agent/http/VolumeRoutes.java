@@ -40,6 +40,35 @@ final class VolumeRoutes {
 
     private static final Volume.Mode USUAL_MODE = new Volume.Mode("single-node-writer", "file-system");
 
+    private static final String UNLIMITED = "nothing limits the size of a host volume";
+    private static final List<Field> FIELDS = List.of(
+            Field.object(
+                    "Volume",
+                    Field.text("ID"),
+                    Field.text("Name"),
+                    Field.text("Namespace"),
+                    Field.text("PluginID"),
+                    Field.text("NodeID"),
+                    Field.text("NodePool"),
+                    Field.text("HostPath"),
+                    Field.number("CapacityBytes"),
+                    Field.object("Parameters"),
+                    Field.list("Constraints"),
+                    Field.list("RequestedCapabilities", Field.text("AccessMode"), Field.text("AttachmentMode")),
+                    Field.warned("RequestedCapacityMinBytes", UNLIMITED),
+                    Field.warned("RequestedCapacityMaxBytes", UNLIMITED),
+                    Field.computed("Type"),
+                    Field.computed("State"),
+                    Field.computed("Schedulable"),
+                    Field.computed("AccessMode"),
+                    Field.computed("AttachmentMode"),
+                    Field.computed("Allocations"),
+                    Field.computed("CreateIndex"),
+                    Field.computed("ModifyIndex"),
+                    Field.computed("CreateTime"),
+                    Field.computed("ModifyTime")),
+            JobWrites.POLICY_OVERRIDE);
+
     private VolumeRoutes() {}
 
     static List<Route> routes() {
@@ -51,17 +80,19 @@ final class VolumeRoutes {
                 Route.read("/v1/volume/host/{id}", "shows a host volume", "Volume", show(Kind.HOST)),
                 Route.read("/v1/volume/csi/{id}", "shows a CSI volume", "Volume", show(Kind.CSI)),
                 Route.write(
-                        "PUT",
-                        "/v1/volume/host/register",
-                        "registers a directory of a node, or changes it",
-                        "VolumeWritten",
-                        VolumeRoutes::register),
+                                "PUT",
+                                "/v1/volume/host/register",
+                                "registers a directory of a node, or changes it",
+                                "VolumeWritten",
+                                VolumeRoutes::register)
+                        .reading(FIELDS),
                 Route.write(
-                        "PUT",
-                        "/v1/volume/host/create",
-                        "makes a directory on a node, and registers it",
-                        "VolumeWritten",
-                        VolumeRoutes::create),
+                                "PUT",
+                                "/v1/volume/host/create",
+                                "makes a directory on a node, and registers it",
+                                "VolumeWritten",
+                                VolumeRoutes::create)
+                        .reading(FIELDS),
                 Route.write(
                         "DELETE",
                         "/v1/volume/host/{id}",

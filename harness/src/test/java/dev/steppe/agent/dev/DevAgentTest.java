@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -482,7 +483,7 @@ final class DevAgentTest {
                 String own = path.replaceAll("\\{.*}", id.replace("/", "%2F"));
                 String query = path.equals("/v1/client/stats")
                         ? "?node_id=" + client.read("/v1/nodes").at("/0/ID").asText()
-                        : "?diffs=true&related=true&os=true&resources=true";
+                        : detailFlags(document.path("paths").path(path).at("/get/parameters"));
                 Reply reply = client.get(own + query);
                 assertEquals(200, reply.status(), own + ": " + reply.text());
                 if (!reply.text().equals("null")) {
@@ -493,6 +494,14 @@ final class DevAgentTest {
         }
         assertEquals(List.of(), check.breaches());
         assertTrue(answerCount > 60, "answers: " + answerCount);
+    }
+
+    /** A query that sets those of the {@code parameters} of a route that add details to its response. */
+    private static String detailFlags(JsonNode parameters) {
+        return parameters.findValuesAsText("name").stream()
+                .filter(List.of("diffs", "related", "os", "resources", "meta")::contains)
+                .map(name -> name + "=true")
+                .collect(Collectors.joining("&", "?", ""));
     }
 
     @Test
