@@ -2,7 +2,6 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -13,6 +12,8 @@ import dev.steppe.model.job.Lineage.Parameterized;
 import dev.steppe.model.job.Lineage.PayloadRule;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import java.util.Base64;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,14 +39,14 @@ final class ChildCommands {
     /** Creates a child with a chosen name, unless it exists. */
     CommandOutcome dispatch(EntryTx entry, Command.DispatchNamed command) {
         if (!entry.state().follows(ApplyRule.DISPATCHES_HAVE_NAMES)) {
-            return entry.refused(Code.WRONG_STATE, KeyValueCommands.TOO_OLD);
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
         JobKey child = command.child();
         if (command.name().isEmpty() || command.name().length() > JobRules.NAME_MAX_CHARS) {
             return entry.refused(
-                    Code.INVALID_JOB,
-                    "the name of a child must have 1 to " + JobRules.NAME_MAX_CHARS + " characters, and has "
-                            + command.name().length());
+                    RefusalCode.CHILD_NAME_INVALID,
+                    JobRules.NAME_MAX_CHARS,
+                    command.name().length());
         }
         return entry.state().job(child) == null ? dispatch(entry, command.dispatch(), child) : entry.done();
     }
@@ -58,12 +59,11 @@ final class ChildCommands {
         }
         Parameterized rule = parent.spec().lineage().parameterized();
         if (rule == null || parent.spec().lineage().dispatched() || parent.stopped()) {
-            return entry.refused(
-                    Code.WRONG_STATE, "job " + command.parent() + " is not parameterized, or it is stopped");
+            return entry.refused(RefusalCode.JOB_NOT_DISPATCHABLE, command.parent());
         }
-        String reason = breach(rule, command);
-        if (reason != null) {
-            return entry.refused(Code.INVALID_JOB, reason);
+        Refusal refusal = violation(rule, command);
+        if (refusal != null) {
+            return entry.refused(refusal);
         }
         Job spec = parent.spec();
         SortedMap<String, String> meta = new TreeMap<>(spec.meta());
@@ -86,8 +86,7 @@ final class ChildCommands {
         Lineage.Periodic periodic =
                 parent == null ? null : parent.spec().lineage().periodic();
         if (parent == null || periodic == null || parent.stopped()) {
-            return entry.refused(
-                    Code.WRONG_STATE, "job " + command.parent() + " is not there, not periodic, or stopped");
+            return entry.refused(RefusalCode.JOB_NOT_LAUNCHABLE, command.parent());
         }
         JobKey key = keyOf(parent, PERIODIC + command.launchTimeMs() / 1_000);
         if (entry.state().job(key) != null) {
@@ -107,25 +106,25 @@ final class ChildCommands {
         return jobs.register(entry, child, -1, command.launchTimeMs(), Trigger.PERIODIC_JOB);
     }
 
-    private static @Nullable String breach(Parameterized rule, Command.DispatchJob command) {
+    private static @Nullable Refusal violation(Parameterized rule, Command.DispatchJob command) {
         int payloadBytes = command.payload().lengthBytes();
         if (payloadBytes > PAYLOAD_MAX_BYTES) {
-            return "Payload has " + payloadBytes + " bytes, at most " + PAYLOAD_MAX_BYTES;
+            return Refusal.of(RefusalCode.PAYLOAD_TOO_LARGE, payloadBytes, PAYLOAD_MAX_BYTES);
         }
         if (rule.payload() == PayloadRule.REQUIRED && payloadBytes == 0) {
-            return "Payload is missing; job " + command.parent() + " requires one";
+            return Refusal.of(RefusalCode.PAYLOAD_MISSING, command.parent());
         }
         if (rule.payload() == PayloadRule.FORBIDDEN && payloadBytes > 0) {
-            return "Payload has " + payloadBytes + " bytes; job " + command.parent() + " takes none";
+            return Refusal.of(RefusalCode.PAYLOAD_FORBIDDEN, payloadBytes, command.parent());
         }
         for (String name : rule.metaRequired()) {
             if (!command.meta().containsKey(name)) {
-                return "Meta." + name + " is missing; job " + command.parent() + " requires it";
+                return Refusal.of(RefusalCode.META_MISSING, name, command.parent());
             }
         }
         for (String name : command.meta().keySet()) {
             if (!rule.metaRequired().contains(name) && !rule.metaOptional().contains(name)) {
-                return "Meta." + name + " is not among those that job " + command.parent() + " takes";
+                return Refusal.of(RefusalCode.META_FORBIDDEN, name, command.parent());
             }
         }
         return null;

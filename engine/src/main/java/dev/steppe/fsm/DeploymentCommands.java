@@ -2,13 +2,13 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.Deployment.Canaries;
 import dev.steppe.model.rollout.Deployment.GroupState;
@@ -50,7 +50,7 @@ final class DeploymentCommands {
                 ? "it is pending, and has no canaries before it runs"
                 : notReady(entry, deployment, command.groups());
         if (reason != null) {
-            return entry.refused(Code.WRONG_STATE, "deployment " + deployment.id() + " is not promoted: " + reason);
+            return entry.refused(RefusalCode.DEPLOYMENT_NOT_PROMOTED, deployment.id(), reason);
         }
         List<GroupState> groups = new ArrayList<>();
         for (GroupState group : deployment.groups()) {
@@ -136,9 +136,10 @@ final class DeploymentCommands {
         }
         if (deployment.status() != from) {
             return entry.refused(
-                    Code.WRONG_STATE,
-                    "deployment " + deployment.id() + " is "
-                            + deployment.status().text() + ", not " + from.text());
+                    RefusalCode.DEPLOYMENT_IN_OTHER_STATUS,
+                    deployment.id(),
+                    deployment.status().text(),
+                    from.text());
         }
         List<GroupState> groups = new ArrayList<>();
         deployment
@@ -177,13 +178,13 @@ final class DeploymentCommands {
     private static @Nullable CommandOutcome refusalIfOver(EntryTx entry, long deploymentId) {
         Deployment deployment = entry.state().deployment(deploymentId);
         if (deployment == null) {
-            return entry.refused(Code.NOT_FOUND, "deployment " + deploymentId + " does not exist");
+            return entry.refused(RefusalCode.DEPLOYMENT_NOT_FOUND, deploymentId);
         }
         return deployment.status().isTerminal()
                 ? entry.refused(
-                        Code.WRONG_STATE,
-                        "deployment " + deployment.id() + " is "
-                                + deployment.status().text() + " already")
+                        RefusalCode.DEPLOYMENT_TERMINAL,
+                        deployment.id(),
+                        deployment.status().text())
                 : null;
     }
 }

@@ -2,7 +2,6 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.DrainSpec;
@@ -10,28 +9,26 @@ import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.refusal.RefusalCode;
 
 /** Begins and ends the drains of nodes ({@code engine/docs/nodes.md#draining}). */
 final class DrainCommands {
-    private static final String TOO_OLD =
-            "this region cannot drain nodes yet: every server of the region must run this build first";
-
     private DrainCommands() {}
 
     static CommandOutcome drain(EntryTx entry, Command.DrainNodes command) {
         if (!entry.state().follows(ApplyRule.DRAINS_EMPTY_NODES)) {
-            return entry.refused(Code.WRONG_STATE, TOO_OLD);
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "drain nodes");
         }
         String refusal = command.spec().refusal();
         return refusal.isEmpty()
                 ? NodeCommands.drain(entry, command.nodeIds(), command.spec())
-                : entry.refused(Code.INVALID_NODE, refusal);
+                : entry.refused(RefusalCode.DRAIN_INVALID, refusal);
     }
 
     /** Skips nodes whose drain was cancelled, and those that are not empty. */
     static CommandOutcome finish(EntryTx entry, Command.FinishDrain command) {
         if (!entry.state().follows(ApplyRule.DRAINS_EMPTY_NODES)) {
-            return entry.refused(Code.WRONG_STATE, TOO_OLD);
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "drain nodes");
         }
         for (NodeRow node : NodeCommands.named(entry, command.nodeIds())) {
             if (node.eligibility() == Eligibility.DRAINING && isEmpty(entry, node)) {

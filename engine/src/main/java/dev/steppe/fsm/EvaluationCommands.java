@@ -3,12 +3,12 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.model.refusal.RefusalCode;
 import java.util.List;
 
 /** Commands that create and complete evaluations. */
@@ -18,9 +18,11 @@ final class EvaluationCommands {
     static CommandOutcome create(EntryTx entry, Command.CreateEvaluations command) {
         if (command.asked().size() > EntryTx.IDS_MAX) {
             return entry.refused(
-                    Code.WRONG_STATE,
-                    command.asked().size() + " evaluations in one entry, at most " + EntryTx.IDS_MAX
-                            + "; split the request");
+                    RefusalCode.ENTRY_TOO_LARGE,
+                    command.asked().size(),
+                    "evaluations",
+                    EntryTx.IDS_MAX,
+                    "split the request");
         }
         for (Command.CreateEvaluations.Asked asked : command.asked()) {
             JobVersion job = entry.state().job(asked.job());
@@ -34,14 +36,15 @@ final class EvaluationCommands {
     /** Skips conclusions that would leave their evaluation pending. */
     static CommandOutcome conclude(EntryTx entry, Command.ConcludeEvaluations command) {
         if (command.term() != entry.term()) {
-            return entry.refused(
-                    Code.STALE_TERM, "concluded in term " + command.term() + ", written in term " + entry.term());
+            return entry.refused(RefusalCode.TERM_OVER, "concluded", command.term(), entry.term());
         }
         if (command.conclusions().size() > EntryTx.IDS_MAX) {
             return entry.refused(
-                    Code.WRONG_STATE,
-                    command.conclusions().size() + " conclusions in one entry, at most " + EntryTx.IDS_MAX
-                            + "; conclude in parts");
+                    RefusalCode.ENTRY_TOO_LARGE,
+                    command.conclusions().size(),
+                    "conclusions",
+                    EntryTx.IDS_MAX,
+                    "conclude in parts");
         }
         for (Conclusion conclusion : command.conclusions()) {
             Evaluation evaluation = entry.state().evaluation(conclusion.evalId());

@@ -2,7 +2,6 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.job.ImpossibleConditions;
 import dev.steppe.model.job.Job;
@@ -12,6 +11,7 @@ import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands that submit, stop and purge jobs of one region. */
 final class JobCommands {
-    static final String JOBS_REJECTED = "the region takes no jobs; set RejectJobRegistration to false to let it";
-
     private final ToLongFunction<Job> specHash;
     private final ValidJobs valid = new ValidJobs();
 
@@ -42,12 +40,10 @@ final class JobCommands {
         }
         if (job.multiregion() != null) {
             return entry.refused(
-                    Code.INVALID_JOB,
-                    "Multiregion names " + job.multiregion().regions().size()
-                            + " regions; a job of several regions is staged by a rollout, not submitted to one region");
+                    RefusalCode.JOB_NEEDS_ROLLOUT, job.multiregion().regions().size());
         }
         if (entry.state().config().rejectsJobs()) {
-            return entry.refused(Code.WRONG_STATE, JOBS_REJECTED);
+            return entry.refused(RefusalCode.JOBS_REJECTED);
         }
         refusal = conflict(entry, job.key(), command.checkIndex());
         return refusal != null ? refusal : register(entry, job, -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
@@ -57,8 +53,7 @@ final class JobCommands {
     CommandOutcome submit(EntryTx entry, Command.SubmitJobs command) {
         if (command.jobs().size() > EntryTx.IDS_MAX) {
             return entry.refused(
-                    Code.WRONG_STATE,
-                    command.jobs().size() + " jobs in one entry, at most " + EntryTx.IDS_MAX + "; submit in parts");
+                    RefusalCode.ENTRY_TOO_LARGE, command.jobs().size(), "jobs", EntryTx.IDS_MAX, "submit in parts");
         }
         List<CommandOutcome> outcomes = new ArrayList<>(command.jobs().size());
         for (Command.SubmitJob one : command.jobs()) {
@@ -144,7 +139,7 @@ final class JobCommands {
     }
 
     static CommandOutcome missing(EntryTx entry, JobKey key) {
-        return entry.refused(Code.NOT_FOUND, "job " + key + " does not exist");
+        return entry.refused(RefusalCode.JOB_NOT_FOUND, key);
     }
 
     /** The refusal of an invalid job; null if it is valid. */
@@ -157,7 +152,7 @@ final class JobCommands {
             return null;
         }
         String more = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)";
-        return entry.refused(Code.INVALID_JOB, problems.get(0).sentence() + more);
+        return entry.refused(RefusalCode.JOB_INVALID, problems.get(0).sentence() + more);
     }
 
     /**
@@ -166,7 +161,7 @@ final class JobCommands {
      */
     static @Nullable CommandOutcome otherKind(EntryTx entry, Job job) {
         String breach = kindBreach(entry.state().job(job.key()), job);
-        return breach.isEmpty() ? null : entry.refused(Code.INVALID_JOB, breach);
+        return breach.isEmpty() ? null : entry.refused(RefusalCode.JOB_KIND_CHANGED, breach);
     }
 
     /** Why {@code job} cannot replace {@code current}, which is of another kind; empty if it can. */
@@ -199,8 +194,6 @@ final class JobCommands {
     }
 
     static CommandOutcome conflict(EntryTx entry, JobKey key, long given, long now) {
-        return entry.refused(
-                Code.INDEX_CONFLICT,
-                "job " + key + " was read at check index " + given + ", and is now at " + now + "; read it again");
+        return entry.refused(RefusalCode.JOB_INDEX_CONFLICT, key, given, now);
     }
 }

@@ -4,24 +4,21 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.refusal.RefusalCode;
 
 /** Writes to the key-value table. */
 final class KeyValueCommands {
-    static final String TOO_OLD =
-            "this region cannot do that yet: every server of the region must run this build first";
-
     private KeyValueCommands() {}
 
     static CommandOutcome write(EntryTx entry, Command.WriteKeyValues command) {
         if (!entry.state().follows(ApplyRule.KEEPS_KEY_VALUES)) {
-            return entry.refused(Code.WRONG_STATE, TOO_OLD);
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
         String refusal = command.refusal();
         if (!refusal.isEmpty()) {
-            return entry.refused(Code.WRONG_STATE, refusal);
+            return entry.refused(RefusalCode.KEY_INVALID, refusal);
         }
         for (Write write : command.writes()) {
             KeyValue current = entry.state().keyValue(write.key());

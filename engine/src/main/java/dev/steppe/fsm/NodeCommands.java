@@ -2,7 +2,6 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
@@ -20,6 +19,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.refusal.RefusalCode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,7 +38,7 @@ final class NodeCommands {
     static CommandOutcome register(EntryTx entry, Command.RegisterNodes command) {
         String refusal = NodeRules.refusal(command.nodes());
         if (!refusal.isEmpty()) {
-            return entry.refused(Code.INVALID_NODE, refusal);
+            return entry.refused(RefusalCode.NODE_INVALID, refusal);
         }
         List<Node> changing = new ArrayList<>();
         List<NodeRow> known = new ArrayList<>();
@@ -161,9 +161,7 @@ final class NodeCommands {
     }
 
     private static CommandOutcome tooMany(EntryTx entry, int nodeCount, int jobCount) {
-        return entry.refused(
-                Code.WRONG_STATE,
-                nodeCount + " nodes of " + jobCount + " jobs change at once; name fewer nodes in one entry");
+        return entry.refused(RefusalCode.TOO_MANY_NODES_CHANGE, nodeCount, jobCount);
     }
 
     private static Set<JobKey> jobsOn(EntryTx entry, List<NodeRow> nodes) {

@@ -3,9 +3,9 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.PlanOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.verify.PlanVerdict;
 import dev.steppe.verify.PlanVerifier;
 import java.util.ArrayList;
@@ -23,13 +23,11 @@ final class PlanCommands {
 
     CommandOutcome commit(EntryTx entry, Command.CommitPlans command) {
         if (command.term() != entry.term()) {
-            return entry.refused(
-                    Code.STALE_TERM, "planned in term " + command.term() + ", written in term " + entry.term());
+            return entry.refused(RefusalCode.TERM_OVER, "planned", command.term(), entry.term());
         }
         if (command.plans().size() > EntryTx.IDS_MAX) {
             return entry.refused(
-                    Code.WRONG_STATE,
-                    command.plans().size() + " plans in one entry, at most " + EntryTx.IDS_MAX + "; commit in parts");
+                    RefusalCode.ENTRY_TOO_LARGE, command.plans().size(), "plans", EntryTx.IDS_MAX, "commit in parts");
         }
         List<PlanOutcome> outcomes = new ArrayList<>(command.plans().size());
         long lastSequence = 0;

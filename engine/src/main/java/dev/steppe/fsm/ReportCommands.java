@@ -2,7 +2,6 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -15,6 +14,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.History.Transition;
+import dev.steppe.model.refusal.RefusalCode;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -41,7 +41,7 @@ final class ReportCommands {
 
     static CommandOutcome report(EntryTx entry, Command.ReportAllocations command) {
         if (entry.state().node(command.nodeId()) == null) {
-            return entry.refused(Code.NOT_FOUND, "node " + command.nodeId() + " does not exist");
+            return entry.refused(RefusalCode.NODE_NOT_FOUND, command.nodeId());
         }
         ReportCommands reports = new ReportCommands(entry);
         reports.apply(command);

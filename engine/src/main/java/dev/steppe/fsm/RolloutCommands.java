@@ -3,7 +3,6 @@ package dev.steppe.fsm;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -11,6 +10,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutLattice;
@@ -167,8 +167,7 @@ final class RolloutCommands {
         Deployment deployment = find(entry, command.job(), command.rolloutId());
         RolloutMembership membership = deployment == null ? null : deployment.membership();
         if (deployment == null || membership == null) {
-            return entry.refused(
-                    Code.NOT_FOUND, "rollout " + command.rolloutId() + " of job " + command.job() + " is not here");
+            return entry.refused(RefusalCode.ROLLOUT_NOT_FOUND, command.rolloutId(), command.job());
         }
         boolean isWaiting =
                 deployment.status() == DeploymentStatus.PENDING || deployment.status() == DeploymentStatus.BLOCKED;
@@ -190,43 +189,38 @@ final class RolloutCommands {
             return otherKind;
         }
         if (spec.multiregion() == null) {
-            return entry.refused(
-                    Code.INVALID_JOB, "Multiregion is missing; a job of one region is submitted, not staged");
+            return entry.refused(RefusalCode.STAGED_JOB_OF_ONE_REGION);
         }
         if (entry.state().follows(ApplyRule.REGIONS_REFUSE_VERSIONS)) {
             if (entry.state().config().rejectsJobs()) {
-                return entry.refused(Code.WRONG_STATE, JobCommands.JOBS_REJECTED);
+                return entry.refused(RefusalCode.JOBS_REJECTED);
             }
             if (!SettingCommands.hasPool(entry, spec.nodePool())) {
-                return entry.refused(
-                        Code.INVALID_JOB,
-                        "node pool " + spec.nodePool() + " does not exist here; create it, or name another one");
+                return entry.refused(RefusalCode.JOB_POOL_MISSING, spec.nodePool());
             }
         }
         RolloutMembership membership = command.membership();
         if (command.version() > VERSION_MAX || membership.maxParallel() < 0 || membership.stallAfterMs() < 0) {
             return entry.refused(
-                    Code.INVALID_JOB,
-                    "version " + command.version() + ", max_parallel " + membership.maxParallel() + ", stall after "
-                            + membership.stallAfterMs() + " ms: none may be negative, the version at most "
-                            + VERSION_MAX);
+                    RefusalCode.ROLLOUT_NUMBERS_INVALID,
+                    command.version(),
+                    membership.maxParallel(),
+                    membership.stallAfterMs(),
+                    VERSION_MAX);
         }
         Deployment earlier = find(entry, spec.key(), membership.rolloutId());
         if (earlier != null && entry.state().follows(ApplyRule.ROLLOUTS_ARE_STAGED_ONCE)) {
             return entry.refused(
-                    Code.WRONG_STATE,
-                    "rollout " + membership.rolloutId() + " was registered here before, and is "
-                            + earlier.status().text());
+                    RefusalCode.ROLLOUT_STAGED_BEFORE,
+                    membership.rolloutId(),
+                    earlier.status().text());
         }
         // A version that was withdrawn keeps its number, as others may still ask for its rollout.
         long highest = entry.state().follows(ApplyRule.ROLLOUTS_ARE_STAGED_ONCE)
                 ? entry.nextVersion(spec.key()) - 1
                 : entry.highestVersion(spec.key());
         if (command.version() <= highest) {
-            return entry.refused(
-                    Code.VERSION_TOO_LOW,
-                    "version " + command.version() + " of job " + spec.key() + " is not above " + highest
-                            + ", which is here");
+            return entry.refused(RefusalCode.VERSION_TOO_LOW, command.version(), spec.key(), highest);
         }
         long checkIndex = entry.checkIndex(spec.key());
         return command.checkIndex() == checkIndex

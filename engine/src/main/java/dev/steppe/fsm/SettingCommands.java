@@ -3,10 +3,10 @@ package dev.steppe.fsm;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.volume.Volume;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +39,7 @@ final class SettingCommands {
     static CommandOutcome pool(EntryTx entry, Command.PutNodePool command) {
         String name = command.pool().name();
         if (name.isEmpty() || name.equals(Job.ALL_POOL) || name.equals(Job.DEFAULT_POOL)) {
-            return entry.refused(
-                    Code.WRONG_STATE,
-                    "node pool '" + name + "' cannot be written: it is built in, or has no name; choose another name");
+            return entry.refused(RefusalCode.POOL_NOT_WRITABLE, name);
         }
         entry.state().putPool(command.pool());
         return entry.done();
@@ -51,26 +49,25 @@ final class SettingCommands {
     static CommandOutcome dropPool(EntryTx entry, Command.DropNodePool command) {
         String name = command.name();
         if (!entry.state().follows(ApplyRule.KEEPS_KEY_VALUES)) {
-            return entry.refused(Code.WRONG_STATE, KeyValueCommands.TOO_OLD);
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
         if (name.equals(Job.ALL_POOL) || name.equals(Job.DEFAULT_POOL)) {
-            return entry.refused(Code.WRONG_STATE, "node pool " + name + " is built in and cannot be removed");
+            return entry.refused(RefusalCode.POOL_BUILT_IN, name);
         }
         for (int ordinal = 0; ordinal < entry.state().nodeCount(); ordinal++) {
             if (entry.state().nodeAt(ordinal).node().nodePool().equals(name)) {
                 return entry.refused(
-                        Code.WRONG_STATE,
-                        "node pool " + name + " has node "
-                                + entry.state().nodeAt(ordinal).node().id() + "; move its nodes to another pool first");
+                        RefusalCode.POOL_HAS_NODES,
+                        name,
+                        entry.state().nodeAt(ordinal).node().id());
             }
         }
         JobKey user = userOf(entry, name);
         if (user != null) {
-            return entry.refused(
-                    Code.WRONG_STATE, "node pool " + name + " is used by job " + user + "; stop the job first");
+            return entry.refused(RefusalCode.POOL_HAS_JOBS, name, user);
         }
         if (entry.state().pools().stream().noneMatch(pool -> pool.name().equals(name))) {
-            return entry.refused(Code.NOT_FOUND, "node pool " + name + " does not exist");
+            return entry.refused(RefusalCode.POOL_NOT_FOUND, name);
         }
         entry.state().dropPool(name);
         return entry.done();
@@ -107,13 +104,11 @@ final class SettingCommands {
     static CommandOutcome volume(EntryTx entry, Command.PutVolume command) {
         Volume given = command.volume();
         if (given.namespace().isEmpty() || given.id().isEmpty()) {
-            return entry.refused(Code.WRONG_STATE, "a volume needs a namespace and an id");
+            return entry.refused(RefusalCode.VOLUME_WITHOUT_ID);
         }
         Volume before = entry.state().volume(given.namespace(), given.id());
         if (before != null && before.kind() != given.kind()) {
-            return entry.refused(
-                    Code.WRONG_STATE,
-                    "volume " + given.id() + " is a " + before.kind() + " volume and cannot become another kind");
+            return entry.refused(RefusalCode.VOLUME_KIND_CHANGED, given.id(), before.kind());
         }
         entry.state()
                 .putVolume(
@@ -130,14 +125,11 @@ final class SettingCommands {
     static CommandOutcome dropVolume(EntryTx entry, Command.DropVolume command) {
         Volume volume = entry.state().volume(command.namespace(), command.id());
         if (volume == null) {
-            return entry.refused(Code.NOT_FOUND, "volume " + command.id() + " does not exist");
+            return entry.refused(RefusalCode.VOLUME_NOT_FOUND, command.id());
         }
         for (Volume.Claim claim : volume.claims()) {
             if (volume.kind() == Volume.Kind.CSI || VolumeClaims.isLive(entry, claim)) {
-                return entry.refused(
-                        Code.WRONG_STATE,
-                        "volume " + command.id() + " is used by allocation " + claim.allocation()
-                                + "; stop its job first");
+                return entry.refused(RefusalCode.VOLUME_IN_USE, command.id(), claim.allocation());
             }
         }
         entry.state().dropVolume(command.namespace(), command.id());

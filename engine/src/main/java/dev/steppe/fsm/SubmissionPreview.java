@@ -4,6 +4,8 @@ import dev.steppe.codec.JobCodec;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
 
 /** What apply would do with the submission of a job of one region, for dry runs. Stateless, any thread. */
@@ -13,7 +15,7 @@ public final class SubmissionPreview {
     /** Why the job would be refused although it breaks no rule itself, one sentence; empty if it would be stored. */
     public static String refusal(StateView state, Job job) {
         return state.config().rejectsJobs()
-                ? JobCommands.JOBS_REJECTED
+                ? Refusal.of(RefusalCode.JOBS_REJECTED).message()
                 : JobCommands.kindBreach(state.job(job.key()), job);
     }
 

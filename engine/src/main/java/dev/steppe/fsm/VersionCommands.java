@@ -2,7 +2,6 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
@@ -15,6 +14,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History.Transition;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
@@ -47,12 +48,11 @@ final class VersionCommands {
         }
         TaskGroup group = current.spec().group(command.group()).orElse(null);
         if (group == null) {
-            return entry.refused(
-                    Code.NOT_FOUND, "job " + command.job() + " has no group " + command.group() + " to scale");
+            return entry.refused(RefusalCode.GROUP_NOT_FOUND, command.job(), command.group());
         }
-        String reason = bounds(current.spec(), group, command.count());
-        if (reason != null) {
-            return entry.refused(Code.INVALID_JOB, reason);
+        Refusal outOfBounds = bounds(current.spec(), group, command.count());
+        if (outOfBounds != null) {
+            return entry.refused(outOfBounds);
         }
         Deployment active = entry.state().activeDeployment(current);
         boolean isSpread = current.spec().multiregion() != null;
@@ -60,9 +60,10 @@ final class VersionCommands {
                 && (active.status() == DeploymentStatus.RUNNING || active.status() == DeploymentStatus.PAUSED);
         if (active != null && (!isSpread || isRollingOut)) {
             return entry.refused(
-                    Code.WRONG_STATE,
-                    "deployment " + active.id() + " of job " + command.job() + " is "
-                            + active.status().text() + "; scale when it is over");
+                    RefusalCode.SCALING_DURING_DEPLOYMENT,
+                    active.id(),
+                    command.job(),
+                    active.status().text());
         }
         if (isSpread && entry.state().follows(ApplyRule.SCALING_KEEPS_VERSIONS)) {
             return scaleInPlace(entry, current, active, group, command.count());
@@ -108,19 +109,21 @@ final class VersionCommands {
         return JobCommands.registered(entry, row, entry.createEvaluation(row, Trigger.JOB_SCALING, 0, 0));
     }
 
-    private static @Nullable String bounds(Job job, TaskGroup group, int count) {
+    private static @Nullable Refusal bounds(Job job, TaskGroup group, int count) {
         Scaling scaling = group.policies().scaling();
         if (count < 0) {
-            return "Count of group " + group.name() + " is " + count + "; it cannot be negative";
+            return Refusal.of(RefusalCode.COUNT_NEGATIVE, group.name(), count);
         }
         if (job.type().isOnEveryNode() && count > 1) {
-            return "Count of group " + group.name() + " is " + count + "; a "
-                    + job.type().text() + " job runs once on every node";
+            return Refusal.of(
+                    RefusalCode.COUNT_OF_SYSTEM_JOB,
+                    group.name(),
+                    count,
+                    job.type().text());
         }
         return scaling == null || (count >= scaling.min() && count <= scaling.max())
                 ? null
-                : "Count of group " + group.name() + " is " + count + "; its scaling block allows " + scaling.min()
-                        + " to " + scaling.max();
+                : Refusal.of(RefusalCode.COUNT_OUT_OF_POLICY, group.name(), count, scaling.min(), scaling.max());
     }
 
     /** Registers an earlier version again. The new one is neither stable nor tagged, whatever the earlier one was. */
@@ -138,26 +141,22 @@ final class VersionCommands {
             return notKept(entry, command.job(), command.version());
         }
         if (target.version() == current.version()) {
-            return entry.refused(
-                    Code.WRONG_STATE,
-                    "version " + command.version() + " of job " + command.job() + " is the current one");
+            return entry.refused(RefusalCode.VERSION_IS_CURRENT, command.version(), command.job());
         }
         if (target.spec().multiregion() != null) {
-            return entry.refused(
-                    Code.INVALID_JOB,
-                    "job " + command.job() + " runs in several regions; submit the earlier spec as a rollout");
+            return entry.refused(RefusalCode.REVERT_NEEDS_ROLLOUT, command.job());
         }
         return jobs.register(entry, target.spec(), target.specVersion(), command.submitTimeMs(), Trigger.JOB_REGISTER);
     }
 
     private static CommandOutcome notKept(EntryTx entry, JobKey job, long version) {
-        return entry.refused(Code.NOT_FOUND, "version " + version + " of job " + job + " is not kept");
+        return entry.refused(RefusalCode.VERSION_NOT_FOUND, version, job);
     }
 
     /** Makes a version stable, or not. */
     static CommandOutcome mark(EntryTx entry, Command.MarkVersion command) {
         if (!entry.state().follows(ApplyRule.OPERATORS_MARK_VERSIONS)) {
-            return entry.refused(Code.WRONG_STATE, KeyValueCommands.TOO_OLD);
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
         JobVersion row = entry.state().jobVersion(command.job(), command.version());
         if (row == null) {
@@ -177,15 +176,11 @@ final class VersionCommands {
         }
         String tag = command.tag();
         if (tag.length() > TAG_MAX_CHARS) {
-            return entry.refused(
-                    Code.INVALID_JOB, "a tag has at most " + TAG_MAX_CHARS + " characters, this one " + tag.length());
+            return entry.refused(RefusalCode.TAG_TOO_LONG, TAG_MAX_CHARS, tag.length());
         }
         for (JobVersion other : entry.state().jobVersions(command.job())) {
             if (!tag.isEmpty() && other.tag().equals(tag) && other.version() != row.version()) {
-                return entry.refused(
-                        Code.WRONG_STATE,
-                        "version " + other.version() + " of job " + command.job() + " has the tag " + tag
-                                + "; remove it first");
+                return entry.refused(RefusalCode.TAG_IN_USE, other.version(), command.job(), tag);
             }
         }
         entry.state().putJob(JobRows.tagged(row, tag, entry.index()));
@@ -203,8 +198,7 @@ final class VersionCommands {
             return JobCommands.missing(entry, key);
         }
         if (current.spec().lineage().isParent()) {
-            return entry.refused(
-                    Code.WRONG_STATE, "job " + key + " runs only through its children; evaluate one of them instead");
+            return entry.refused(RefusalCode.PARENT_NOT_EVALUATED, key);
         }
         if (command.forceReschedule()) {
             for (Allocation row : entry.state().allocationsOfJob(key)) {

@@ -23,7 +23,6 @@ final class ReportQueue {
     /** An upper bound of the bytes of one allocation in an entry. */
     private static final int ROW_BYTES = 64;
 
-    /** Any command with the reports of several nodes. */
     private final Proposals proposals;
 
     private final LeaderTasks tasks;

@@ -43,9 +43,46 @@ public enum RefusalCode {
             "the command would take {bytes} bytes of the log; one may have at most {limit}: split it"),
     COMMAND_MALFORMED(Category.INVALID_REQUEST, "the command has no binary form: {reason}"),
     COMMAND_UNREADABLE(Category.INVALID_REQUEST, "the command cannot be read: {reason}"),
+    TERM_OVER(Category.STALE_TERM, "{action} in term {term}, written in term {current}"),
+    ENTRY_TOO_LARGE(Category.WRONG_STATE, "{count} {rows} in one entry, at most {limit}; {remedy}"),
 
     // Jobs
     JOB_INVALID(Category.INVALID_JOB, "{violation}"),
+    JOBS_REJECTED(Category.WRONG_STATE, "the region takes no jobs; set RejectJobRegistration to false to let it"),
+    JOB_POOL_MISSING(Category.INVALID_JOB, "node pool {pool} does not exist here; create it, or name another one"),
+    CHILD_NAME_INVALID(Category.INVALID_JOB, "the name of a child must have 1 to {limit} characters, and has {length}"),
+    JOB_NOT_DISPATCHABLE(Category.WRONG_STATE, "job {job} is not parameterized, or it is stopped"),
+    JOB_NOT_LAUNCHABLE(Category.WRONG_STATE, "job {job} is not there, not periodic, or stopped"),
+    GROUP_NOT_FOUND(Category.NOT_FOUND, "job {job} has no group {group} to scale"),
+    SCALING_DURING_DEPLOYMENT(
+            Category.WRONG_STATE, "deployment {deployment} of job {job} is {status}; scale when it is over"),
+    VERSION_IS_CURRENT(Category.WRONG_STATE, "version {version} of job {job} is the current one"),
+    REVERT_NEEDS_ROLLOUT(
+            Category.INVALID_JOB, "job {job} runs in several regions; submit the earlier spec as a rollout"),
+    VERSION_NOT_FOUND(Category.NOT_FOUND, "version {version} of job {job} is not kept"),
+    TAG_TOO_LONG(Category.INVALID_JOB, "a tag has at most {limit} characters, this one {length}"),
+    TAG_IN_USE(Category.WRONG_STATE, "version {version} of job {job} has the tag {tag}; remove it first"),
+    PARENT_NOT_EVALUATED(
+            Category.WRONG_STATE, "job {job} runs only through its children; evaluate one of them instead"),
+    JOB_NEEDS_ROLLOUT(
+            Category.INVALID_JOB,
+            "Multiregion names {count} regions; a job of several regions is staged by a rollout, not"
+                    + " submitted to one region"),
+    JOB_NOT_FOUND(Category.NOT_FOUND, "job {job} does not exist"),
+    JOB_KIND_CHANGED(Category.INVALID_JOB, "{violation}"),
+    JOB_INDEX_CONFLICT(
+            Category.INDEX_CONFLICT,
+            "job {job} was read at check index {given}, and is now at {current}; read it again"),
+    PAYLOAD_TOO_LARGE(Category.INVALID_JOB, "Payload has {bytes} bytes, at most {limit}"),
+    PAYLOAD_MISSING(Category.INVALID_JOB, "Payload is missing; job {job} requires one"),
+    PAYLOAD_FORBIDDEN(Category.INVALID_JOB, "Payload has {bytes} bytes; job {job} takes none"),
+    META_MISSING(Category.INVALID_JOB, "Meta.{key} is missing; job {job} requires it"),
+    META_FORBIDDEN(Category.INVALID_JOB, "Meta.{key} is not among those that job {job} takes"),
+    COUNT_NEGATIVE(Category.INVALID_JOB, "Count of group {group} is {count}; it cannot be negative"),
+    COUNT_OF_SYSTEM_JOB(
+            Category.INVALID_JOB, "Count of group {group} is {count}; a {type} job runs once on every node"),
+    COUNT_OUT_OF_POLICY(
+            Category.INVALID_JOB, "Count of group {group} is {count}; its scaling block allows {min} to {max}"),
 
     // Nodes and allocations
     NODE_INVALID(Category.INVALID_NODE, "{violation}"),
@@ -57,6 +94,37 @@ public enum RefusalCode {
     ALLOCATION_UNKNOWN(Category.NOT_FOUND, "allocation {allocation} does not exist; nothing was changed"),
     ALLOCATIONS_UNKNOWN(
             Category.NOT_FOUND, "allocation {allocation} and {others} more do not exist; nothing was changed"),
+    TOO_MANY_NODES_CHANGE(
+            Category.WRONG_STATE, "{nodes} nodes of {jobs} jobs change at once; name fewer nodes in one entry"),
+    NODE_NOT_FOUND(Category.NOT_FOUND, "node {node} does not exist"),
+
+    // Deployments and rollouts
+    ROLLOUT_NOT_FOUND(Category.NOT_FOUND, "rollout {rollout} of job {job} is not here"),
+    STAGED_JOB_OF_ONE_REGION(
+            Category.INVALID_JOB, "Multiregion is missing; a job of one region is submitted, not staged"),
+    ROLLOUT_STAGED_BEFORE(Category.WRONG_STATE, "rollout {rollout} was registered here before, and is {status}"),
+    VERSION_TOO_LOW(Category.VERSION_TOO_LOW, "version {version} of job {job} is not above {highest}, which is here"),
+    DEPLOYMENT_NOT_PROMOTED(Category.WRONG_STATE, "deployment {deployment} is not promoted: {reason}"),
+    DEPLOYMENT_IN_OTHER_STATUS(Category.WRONG_STATE, "deployment {deployment} is {status}, not {expected}"),
+    DEPLOYMENT_NOT_FOUND(Category.NOT_FOUND, "deployment {deployment} does not exist"),
+    DEPLOYMENT_TERMINAL(Category.WRONG_STATE, "deployment {deployment} is {status} already"),
+    ROLLOUT_NUMBERS_INVALID(
+            Category.INVALID_JOB,
+            "version {version}, max_parallel {parallel}, stall after {stall} ms: none may be negative, the"
+                    + " version at most {limit}"),
+
+    // Node pools and volumes
+    POOL_NOT_WRITABLE(
+            Category.WRONG_STATE,
+            "node pool '{pool}' cannot be written: it is built in, or has no name; choose another name"),
+    POOL_BUILT_IN(Category.WRONG_STATE, "node pool {pool} is built in and cannot be removed"),
+    POOL_HAS_NODES(Category.WRONG_STATE, "node pool {pool} has node {node}; move its nodes to another pool first"),
+    POOL_HAS_JOBS(Category.WRONG_STATE, "node pool {pool} is used by job {job}; stop the job first"),
+    POOL_NOT_FOUND(Category.NOT_FOUND, "node pool {pool} does not exist"),
+    VOLUME_WITHOUT_ID(Category.WRONG_STATE, "a volume needs a namespace and an id"),
+    VOLUME_KIND_CHANGED(Category.WRONG_STATE, "volume {volume} is a {kind} volume and cannot become another kind"),
+    VOLUME_NOT_FOUND(Category.NOT_FOUND, "volume {volume} does not exist"),
+    VOLUME_IN_USE(Category.WRONG_STATE, "volume {volume} is used by allocation {allocation}; stop its job first"),
 
     // Key-values
     KEY_INVALID(Category.INVALID_REQUEST, "{violation}");
