@@ -3,6 +3,7 @@ package dev.steppe.agent.dev;
 import dev.steppe.agent.client.ClientIdentity;
 import dev.steppe.agent.client.ClientSession;
 import dev.steppe.agent.http.NodeClient;
+import dev.steppe.agent.process.AgentDirectory;
 import dev.steppe.agent.process.MachineClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationUpdate;
@@ -34,6 +35,7 @@ final class LocalClient implements NodeClient, AutoCloseable {
     LocalClient(String region, int number, int count, Path directory, GatewayClient servers, NanoClock clock)
             throws OperatingFault {
         Path own = directory.resolve("client-" + region);
+        AgentDirectory.admitTasks(own);
         machine = MachineClient.open(
                 ClientConfig.in(own).withRegion(region).withDriver("raw_exec", Map.of("enabled", "true")),
                 declared(ClientIdentity.in(own), number, count),

@@ -42,6 +42,7 @@ public final class AgentProcess implements AutoCloseable {
 
     private void open(AgentConfig started, ServerWorld world) throws OperatingFault {
         config = started;
+        AgentDirectory.prepare(started.directory(), started.directory().resolve("server"));
         TlsCredentials shared = credentials(started.tls(), world);
         ServerRole ownServer =
                 started.server() == null ? null : ServerRole.open(started, started.server(), shared, world);

@@ -47,6 +47,7 @@ final class ClientRole implements AutoCloseable {
             AgentConfig config, AgentConfig.Client own, @Nullable TlsCredentials credentials, ServerWorld world)
             throws OperatingFault {
         Path directory = config.directory().resolve("client");
+        AgentDirectory.admitTasks(directory);
         TcpLoops loops = new TcpLoops("client", world.clock(), world.entropy().get(), world.haltSwitch());
         try {
             String nodeId = ClientIdentity.in(directory);

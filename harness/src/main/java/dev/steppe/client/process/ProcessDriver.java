@@ -92,6 +92,7 @@ abstract class ProcessDriver implements TaskDriver {
         Invocation how = invocation(launch);
         try {
             TaskShim starter = shim(); // The first call removes groups that belong to no run.
+            TaskUser.checkAccess(how.user(), launch.directories().task());
             FileOwner.give(launch.directories(), how.user());
             List<String> command = Programs.resolved(how.command(), launch);
             List<Path> inGroups =

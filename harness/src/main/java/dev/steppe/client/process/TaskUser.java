@@ -3,6 +3,9 @@ package dev.steppe.client.process;
 import dev.steppe.client.driver.DriverFault;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 
 /** The user that runs a task. Only a client that is root can choose. */
 final class TaskUser {
@@ -50,6 +53,32 @@ final class TaskUser {
                     "the driver " + driver + " runs nothing as root; name another user, or use the driver raw_exec");
         }
         return user;
+    }
+
+    /** Refuses a task whose {@code user} could not enter a directory above its own; empty is the client's user. */
+    static void checkAccess(String user, Path taskDirectory) throws DriverFault, IOException {
+        if (user.isEmpty()) {
+            return;
+        }
+        Path real = taskDirectory.toRealPath();
+        for (int depth = 1; depth < real.getNameCount(); depth++) {
+            Path above = Path.of("/").resolve(real.subpath(0, depth));
+            if (!Files.getPosixFilePermissions(above).contains(PosixFilePermission.OTHERS_EXECUTE)
+                    && !canEnter(user, above)) {
+                throw DriverFault.lasting("the user \"" + user + "\" cannot enter " + above
+                        + ", which holds the task's directory: run chmod o+x on it, or move the client's data_dir");
+            }
+        }
+    }
+
+    /** The kernel decides: the user may be the owner, in the group, or in an access list. */
+    private static boolean canEnter(String user, Path directory) throws IOException {
+        String script =
+                "exec setpriv --reuid=\"$1\" --regid=\"$(id -g \"$1\")\" --init-groups sh -c 'cd \"$0\"' \"$2\"";
+        Process process = new ProcessBuilder("/bin/sh", "-c", script, "probe", user, directory.toString())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        return ProcessSignals.waitFor(process) == 0;
     }
 
     /** The number of a user, of this process's if the name is empty; empty if there is no such user. */

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.config.AgentConfigReader.Reading;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.cluster.ServerDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +58,19 @@ final class AgentConfigReaderTest {
         assertEquals("STEPPE_DATACENTER", sources.get("datacenter"));
         assertEquals(directory.resolve("a.hcl") + ":9", sources.get("name"));
         assertEquals("default", sources.get("bind_addr"));
+    }
+
+    @Test
+    void takesAsManyPlannersAsALoadTestUnlessToldOtherwise() throws Exception {
+        assertEquals(ServerDefaults.planners(), server(Map.of()).plannerCount());
+        assertEquals(5, server(Map.of("server.num_schedulers", "5")).plannerCount());
+        for (int count : List.of(0, 65)) {
+            assertRefused("num_schedulers", SERVER.replace("id = 2", "id = 2\nnum_schedulers = " + count));
+        }
+    }
+
+    private AgentConfig.Server server(Map<String, String> options) throws OperatingFault, IOException {
+        return Objects.requireNonNull(read(SERVER, Map.of(), options).config().server());
     }
 
     @Test

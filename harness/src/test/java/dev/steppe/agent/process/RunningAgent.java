@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.cli.SteppeMain;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -32,13 +33,20 @@ final class RunningAgent implements AutoCloseable {
 
     /** Starts {@code steppe agent -config file}; returns at once. */
     static RunningAgent start(Path file) throws IOException {
+        return start(file, List.of());
+    }
+
+    /** The same with {@code plugins} on its class path. */
+    static RunningAgent start(Path file, List<Path> plugins) throws IOException {
+        StringBuilder classPath = new StringBuilder(System.getProperty("java.class.path"));
+        plugins.forEach(plugin -> classPath.append(File.pathSeparator).append(plugin));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(one -> one.startsWith("--add") || one.startsWith("-XX:+Ignore"))
                 .forEach(command::add);
         command.addAll(List.of(HEAP, "-Xshare:auto", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), SteppeMain.class.getName()));
+        command.addAll(List.of("-cp", classPath.toString(), SteppeMain.class.getName()));
         return start(command, file);
     }
 
@@ -107,6 +115,6 @@ final class RunningAgent implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly();
+        process.destroyForcibly().onExit().join(); // It must not write while its directory is deleted.
     }
 }

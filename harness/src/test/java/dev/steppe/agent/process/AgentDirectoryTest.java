@@ -1,0 +1,114 @@
+package dev.steppe.agent.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.dev.DevAgent;
+import dev.steppe.agent.dev.DevOptions;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.server.ServerWorld;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A task of the user {@code nobody} reaches its own directory, and nothing of the server. */
+final class AgentDirectoryTest {
+    /** Fails unless it can write its own directory, and can neither list nor read what is beside the client's. */
+    private static final String JOB = """
+            {"Job": {"ID": "probe", "Type": "batch", "TaskGroups": [{"Name": "app",
+              "RestartPolicy": {"Attempts": 0, "Mode": "fail"}, "ReschedulePolicy": {"Attempts": 0, "Unlimited": false},
+              "Tasks": [{"Name": "main", "Driver": "exec", "Resources": {"CPU": 20, "MemoryMB": 32},
+                "Config": {"command": "sh", "args": ["-ec",
+                  "echo >$NOMAD_TASK_DIR/file; cd DATA; test -e variables.key; test -d SERVER; \
+            test ! -r .; test ! -r variables.key; test ! -x SERVER; test ! -r SERVER"]}}]}]}}
+            """;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void needsRoot() throws IOException {
+        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: only root can change users");
+        setMode(directory, "rwx--x--x");
+    }
+
+    private static void setMode(Path path, String mode) throws IOException {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+    }
+
+    private static JsonNode probe(ApiClient api, Path data, String server) throws Exception {
+        api.write("/v1/var/secret", "{\"Items\": {\"name\": \"value\"}}");
+        api.write("/v1/jobs", JOB.replace("DATA", data.toString()).replace("SERVER", server));
+        JsonNode rows = api.await(
+                "/v1/job/probe/allocations",
+                found -> List.of("complete", "failed")
+                        .contains(found.at("/0/ClientStatus").asText()));
+        return api.read("/v1/allocation/" + rows.at("/0/ID").asText());
+    }
+
+    private JsonNode probeAgent() throws Exception {
+        try (LocalAgents agents = new LocalAgents(directory)) {
+            AgentProcess agent = agents.start("agent", """
+                    server {
+                      enabled = true
+                      members = { "1" = "127.0.0.1:%d" }
+                    }
+                    client { enabled = true }
+                    """.formatted(LocalAgents.firstOf(2)));
+            return probe(LocalAgents.ready(agent), directory.resolve("agent"), "server");
+        }
+    }
+
+    private static void assertComplete(JsonNode allocation) {
+        assertEquals(
+                "complete",
+                allocation.path("ClientStatus").asText(),
+                allocation.path("TaskStates").toString());
+    }
+
+    @Test
+    void runsAnExecTaskInADirectoryThatTheAgentCreates() throws Exception {
+        assertComplete(probeAgent());
+    }
+
+    @Test
+    void opensAnExistingDirectoryToTasksAndClosesThatOfTheServer() throws Exception {
+        Path data = directory.resolve("agent");
+        setMode(Files.createDirectories(data.resolve("server")), "rwxr-xr-x");
+        setMode(Files.createDirectories(data.resolve("client")), "rwx------");
+        setMode(data, "rwx------");
+        assertComplete(probeAgent());
+    }
+
+    @Test
+    void runsAnExecTaskOnADevelopmentAgent() throws Exception {
+        setMode(directory, "rwx------");
+        DevOptions options = new DevOptions(List.of("global"), true, 0, 0, directory);
+        try (DevAgent agent = DevAgent.start(options, ServerWorld.real().with(new HaltSwitch.Recorder()))) {
+            assertComplete(probe(new ApiClient(agent.addresses().get("global")), directory, "global-1"));
+        }
+    }
+
+    @Test
+    void namesAClosedDirectoryAboveItsOwn() throws Exception {
+        setMode(directory, "rwx------");
+        String states = probeAgent().path("TaskStates").toString();
+        assertTrue(states.contains("cannot enter " + directory.toRealPath() + ","), states);
+    }
+
+    @Test
+    void letsTheTasksOfAnotherAgentPassThroughParentsThatAServerCreates() throws Exception {
+        Path data = directory.resolve("data/server-1");
+        AgentDirectory.prepare(data, data.resolve("server"));
+        assertEquals("rwx--x--x", PosixFilePermissions.toString(Files.getPosixFilePermissions(data.getParent())));
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data)));
+    }
+}
