@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.client.driver.ExecCommand;
@@ -66,7 +67,7 @@ public final class ClientRuntime implements AutoCloseable {
             ClientConfig config, Node declared, DriverSet drivers, ClientListener listener, DirectoryLock lock)
             throws IOException {
         this.config = config;
-        this.declared = declared;
+        this.declared = withVersion(declared);
         this.drivers = drivers;
         volumes = new NodeVolumes(config, declared.equipment().volumes());
         this.lock = lock;
@@ -76,6 +77,12 @@ public final class ClientRuntime implements AutoCloseable {
                 config, announcement.node, loop, workers, checkers, drivers.byName(), volumes, listener);
         allocations = new AllocationTable(
                 parts, new AllocationStore(config.directory().resolve("state")), listener);
+    }
+
+    private static Node withVersion(Node declared) {
+        TreeMap<String, String> attributes = new TreeMap<>(declared.attributes());
+        attributes.putIfAbsent(NodeWriter.VERSION_ATTRIBUTE, NodeWriter.API_VERSION);
+        return declared.toBuilder().attributes(attributes).build();
     }
 
     private static ThreadPoolExecutor pool(String name) {

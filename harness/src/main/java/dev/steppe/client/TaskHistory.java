@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.agent.json.Times;
 import dev.steppe.client.TaskState.Phase;
 import dev.steppe.client.driver.TaskExit;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ final class TaskHistory {
         add(type, message, Map.of());
     }
 
-    private void add(String type, String message, Map<String, String> details) {
+    void add(String type, String message, Map<String, String> details) {
         events.add(new TaskEvent(type, clock.time(), message, new TreeMap<>(details)));
         if (events.size() > EVENTS_MAX) {
             events.remove(0);
@@ -77,13 +78,14 @@ final class TaskHistory {
         String signal = exit.signal() == 0 ? "" : ", Signal: " + exit.signal();
         String reason = exit.reason().isEmpty() ? "" : ", Exit Message: \"" + exit.reason() + "\"";
         String memory = exit.oomKilled() ? ", it had used up its memory" : "";
-        add(
-                "Terminated",
-                "Exit Code: " + exit.exitCode() + signal + reason + memory,
-                Map.of(
-                        "exit_code", Integer.toString(exit.exitCode()),
-                        "signal", Integer.toString(exit.signal()),
-                        "oom_killed", Boolean.toString(exit.oomKilled())));
+        Map<String, String> details = new TreeMap<>();
+        details.put("exit_code", Integer.toString(exit.exitCode()));
+        details.put("signal", Integer.toString(exit.signal()));
+        details.put("oom_killed", Boolean.toString(exit.oomKilled()));
+        if (!exit.reason().isEmpty()) {
+            details.put("exit_message", exit.reason());
+        }
+        add("Terminated", "Exit Code: " + exit.exitCode() + signal + reason + memory, details);
     }
 
     /** It will be started again. */
@@ -91,7 +93,10 @@ final class TaskHistory {
         phase = Phase.PENDING;
         restartCount++;
         lastRestartMs = clock.time();
-        add("Restarting", "Task restarting in " + (delayMs + 999) / 1_000 + "s");
+        add(
+                "Restarting",
+                "Task restarting in " + (delayMs + 999) / 1_000 + "s",
+                Map.of("start_delay", Long.toString(delayMs * Times.NANOS_PER_MILLI)));
     }
 
     void died(boolean isFailure) {

@@ -31,6 +31,7 @@ final class TaskRunner {
     private static final String DEFAULT_SIGNAL = "SIGTERM";
     private static final long AGAIN_MS = 10_000;
     private static final int RUN_DIGITS = 10;
+    private static final Map<String, String> FAILS_TASK = Map.of("fails_task", "true");
 
     private final ClientParts parts;
     private final AssignedAllocation allocation;
@@ -324,7 +325,7 @@ final class TaskRunner {
         isUnhealthy = false;
         RestartPolicy.Decision decision = restarts.decide(settings.restart(), parts.epochMs());
         if (decision.delayMs() < 0) {
-            history.add("Not Restarting", decision.reason());
+            history.add("Not Restarting", decision.reason(), FAILS_TASK);
             die(true);
             return;
         }
@@ -351,7 +352,7 @@ final class TaskRunner {
         boolean isLasting = (fault instanceof DriverFault driver && driver.isLasting())
                 || (fault instanceof ArtifactFault artifact && artifact.isLasting());
         if (isLasting) {
-            history.add("Not Restarting", "Another attempt would fail as well");
+            history.add("Not Restarting", "Another attempt would fail as well", FAILS_TASK);
             die(true);
         } else {
             restart();
@@ -375,7 +376,7 @@ final class TaskRunner {
 
     /** Ends a task that cannot run here, before anything of it has started. */
     void refuse(String sentence) {
-        history.add("Failed Validation", sentence);
+        history.add("Failed Validation", sentence, FAILS_TASK);
         die(true);
     }
 
@@ -420,7 +421,7 @@ final class TaskRunner {
     /** Stops the task for good, as one that has failed. */
     void fail(String message) {
         if (isRunning()) {
-            history.add("Killing", message);
+            history.add("Killing", message, FAILS_TASK);
             isFailing = true;
             stop();
         }
@@ -458,7 +459,7 @@ final class TaskRunner {
 
     /** Records that a signal was sent. */
     void signalled() {
-        history.add("Signaling", "Task being sent a signal");
+        record("Signaling", "Task being sent a signal");
     }
 
     private void signalStop() {

@@ -1,22 +1,18 @@
 package dev.steppe.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.json.Times;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The states and events of tasks in the form of the API. */
+/** The states and events of tasks in the form of the API, which is also how servers store them. */
 public final class TaskStates {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private TaskStates() {}
 
     /** One object with a member for each task. */
@@ -60,15 +56,6 @@ public final class TaskStates {
             }
         }
         return "";
-    }
-
-    /** What {@link #text} has written; an empty object if it is something else. */
-    public static ObjectNode parse(String text) {
-        try {
-            return JSON.readTree(text) instanceof ObjectNode states ? states : JSON.createObjectNode();
-        } catch (IOException e) {
-            return JSON.createObjectNode();
-        }
     }
 
     private static ObjectNode json(TaskEvent event) {

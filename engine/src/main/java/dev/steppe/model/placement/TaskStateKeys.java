@@ -4,15 +4,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys under which clients leave what became of their tasks, {@code task-states/ALLOCATION}. They write one when a
- * task fails or is restarted, so that it is known after the machine is gone.
+ * The keys under which clients store the states and events of their tasks, {@code task-states/ALLOCATION}. A row is
+ * collected after its allocation.
  */
 public final class TaskStateKeys {
     /** What all of them begin with. */
     public static final String PREFIX = "task-states/";
 
     /** Longest value. */
-    public static final int VALUE_MAX_BYTES = 4_096;
+    public static final int VALUE_MAX_BYTES = 32_768;
 
     private TaskStateKeys() {}
 

@@ -9,6 +9,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Writes allocations: whole, with their job, and as rows of a list. For one answer, on one thread. */
@@ -46,6 +48,11 @@ public final class AllocationWriter {
     public long evaluationOf(Allocation row) {
         return links.computeIfAbsent(row.slot().job(), key -> new EvaluationLinks(rows.view(), key))
                 .of(row);
+    }
+
+    /** The last entry that changed the allocation or its tasks. */
+    public long modifyIndex(Allocation row) {
+        return ReportedTasks.modifyIndex(rows.view(), row);
     }
 
     /** The row of an allocation in a list. */
@@ -77,9 +84,11 @@ public final class AllocationWriter {
                 .put("Reschedule", transition.reschedule())
                 .put("ForceReschedule", transition.forceReschedule())
                 .put("MigrateDisablePlacement", transition.migrateDisablePlacement());
-        node.put("ClientStatus", words(row.status().client()));
-        node.put("ClientDescription", clientDescription(row.status().client()));
-        tasks(node, row);
+        ClientStatus status = ReportedTasks.status(rows.view(), row);
+        node.put("ClientStatus", words(status));
+        node.put("ClientDescription", clientDescription(status));
+        JsonNode reported = ReportedTasks.states(rows.view(), row);
+        node.set("TaskStates", reported == null ? impliedTaskStates(row, nodeRow) : reported);
         node.put("DeploymentID", rows.ids().deploymentText(row.origin().deploymentId()));
         health(node, row);
         node.put("FollowupEvalID", rows.ids().evaluationText(history.followUpEvalId()));
@@ -88,7 +97,7 @@ public final class AllocationWriter {
         tracker(node, history.tracker());
         node.put("PreemptedByAllocation", rows.ids().text(history.preemptedBy()));
         node.put("CreateIndex", row.createIndex());
-        node.put("ModifyIndex", row.modifyIndex());
+        node.put("ModifyIndex", modifyIndex(row));
         node.put("CreateTime", time(history.createTimeMs(), row.createIndex()));
         node.put("ModifyTime", time(history.modifyTimeMs(), row.modifyIndex()));
         return node;
@@ -127,16 +136,26 @@ public final class AllocationWriter {
         status.put("ModifyIndex", row.modifyIndex());
     }
 
-    /** The state of each task follows from that of the allocation: clients report no more than that. */
-    private void tasks(ObjectNode node, Allocation row) {
+    /**
+     * The states of tasks whose client has stored none, as far as they follow from the status of the allocation; else
+     * null. Simulated tasks do what their allocation does. Clients of earlier releases store states only after a
+     * failure or restart.
+     */
+    private @Nullable ObjectNode impliedTaskStates(Allocation row, @Nullable NodeRow nodeRow) {
         ClientStatus client = row.status().client();
         List<Task> tasks = tasksOf(row);
-        if (client == ClientStatus.PENDING || tasks.isEmpty()) {
-            node.putNull("TaskStates");
-            return;
+        boolean isSimulated = nodeRow != null && NodeWriter.isSimulated(nodeRow.node());
+        boolean isImplied = switch (client) {
+            case PENDING -> false;
+            case RUNNING, FAILED -> isSimulated || tasks.size() == 1;
+            case COMPLETE -> true;
+            case LOST, UNKNOWN -> isSimulated;
+        };
+        if (!isImplied || tasks.isEmpty()) {
+            return null;
         }
         History.Tasks reported = row.history().tasks();
-        ObjectNode states = node.putObject("TaskStates");
+        ObjectNode states = RegionRows.object();
         for (Task task : tasks) {
             ObjectNode state = states.putObject(task.name());
             state.put("State", client.isTerminal() ? "dead" : "running");
@@ -151,6 +170,7 @@ public final class AllocationWriter {
             state.put("FinishedAt", moment(reported.finishedAtMs()));
             state.putArray("Events");
         }
+        return states;
     }
 
     private @Nullable String moment(long logTimeMs) {
@@ -184,10 +204,12 @@ public final class AllocationWriter {
 
     /** The tasks of the allocation; empty if its version is not kept. */
     private List<Task> tasksOf(Allocation row) {
-        JobVersion version = version(row);
-        return version == null
-                ? List.of()
-                : version.spec().group(row.slot().group()).map(TaskGroup::tasks).orElse(List.of());
+        return group(row).map(TaskGroup::tasks).orElse(List.of());
+    }
+
+    private Optional<TaskGroup> group(Allocation row) {
+        return Optional.ofNullable(version(row))
+                .flatMap(version -> version.spec().group(row.slot().group()));
     }
 
     /** An allocation with its job, resources and score. */
@@ -208,11 +230,9 @@ public final class AllocationWriter {
             one.put("DiskMB", 0);
             one.putArray("Networks");
         }
-        allocated(node.putObject("AllocatedResources"), row, tasks);
+        node.set("AllocatedResources", allocatedResources(row));
+        resources.set("Networks", networks(row));
         ObjectNode metrics = node.putObject("Metrics");
-        metrics.put("NodesEvaluated", 0);
-        metrics.put("NodesFiltered", 0);
-        metrics.put("NodesExhausted", 0);
         ObjectNode score = metrics.putArray("ScoreMetaData").addObject();
         score.put("NodeID", rows.ids().nodeText(row.nodeId()));
         score.putObject("Scores");
@@ -260,10 +280,12 @@ public final class AllocationWriter {
         return node;
     }
 
-    private static void allocated(ObjectNode node, Allocation row, List<Task> tasks) {
+    /** What the allocation holds on its node, by task and for the group. */
+    public ObjectNode allocatedResources(Allocation row) {
         Held held = row.held();
+        ObjectNode node = RegionRows.object();
         ObjectNode byTask = node.putObject("Tasks");
-        for (Task task : tasks) {
+        for (Task task : tasksOf(row)) {
             ObjectNode one = byTask.putObject(task.name());
             ArrayNode cores =
                     one.putObject("Cpu").put("CpuShares", task.cpuMhz()).putArray("ReservedCores");
@@ -296,5 +318,31 @@ public final class AllocationWriter {
                     .put("To", port.to())
                     .put("HostIP", port.address());
         }
+        shared.set("Networks", networks(row));
+        return node;
+    }
+
+    /** The group's network with the ports that it got; null if it has none, or its version is not kept. */
+    private @Nullable ArrayNode networks(Allocation row) {
+        NetworkAsk wanted = group(row).map(group -> group.needs().network()).orElse(NetworkAsk.NONE);
+        if (wanted.isNone()) {
+            return null;
+        }
+        ArrayNode networks = JsonNodeFactory.instance.arrayNode();
+        ObjectNode network = networks.addObject().put("Mode", wanted.mode().isEmpty() ? "host" : wanted.mode());
+        ArrayNode reserved = network.putArray("ReservedPorts");
+        ArrayNode dynamic = network.putArray("DynamicPorts");
+        for (Held.Port port : row.held().ports()) {
+            network.putIfAbsent("IP", network.textNode(port.address()));
+            wanted.ports().stream()
+                    .filter(request -> request.label().equals(port.label()))
+                    .forEach(request -> (request.isStatic() ? reserved : dynamic)
+                            .addObject()
+                            .put("Label", port.label())
+                            .put("Value", port.number())
+                            .put("To", port.to())
+                            .put("HostNetwork", request.hostNetwork()));
+        }
+        return networks;
     }
 }

@@ -41,10 +41,10 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         boolean isRunning = false;
         for (Allocation one : view.allocationsOfJob(row.key())) {
             if (one.origin().jobCreateIndex() == row.indexes().createIndex()) {
-                count(groups.computeIfAbsent(one.slot().group(), unused -> new Counts()), one);
+                count(groups.computeIfAbsent(one.slot().group(), unused -> new Counts()), one, view);
                 isRunning |= !one.status().client().isTerminal() && !isStoppedUnstarted(one);
             }
-            modifyIndex = Math.max(modifyIndex, one.modifyIndex());
+            modifyIndex = Math.max(modifyIndex, ReportedTasks.modifyIndex(view, one));
         }
         List<Evaluation> evaluations = view.evaluationsOfJob(row.key());
         boolean isPending = false;
@@ -68,8 +68,8 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         return one.isServerTerminal() && one.status().client() == Allocation.ClientStatus.PENDING;
     }
 
-    private static void count(Counts counts, Allocation one) {
-        switch (one.status().client()) {
+    private static void count(Counts counts, Allocation one, StateView view) {
+        switch (ReportedTasks.status(view, one)) {
             case PENDING -> counts.starting += one.isServerTerminal() ? 0 : 1;
             case RUNNING -> counts.running++;
             case COMPLETE -> counts.complete++;

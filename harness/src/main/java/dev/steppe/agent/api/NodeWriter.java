@@ -21,10 +21,37 @@ public final class NodeWriter {
     /** The attribute of a node that names where its client has this API, {@code HOST:PORT}. */
     public static final String ADDRESS_ATTRIBUTE = "unique.advertise.address";
 
+    /** The release of Nomad whose API agents serve; programs compare it to find out what they may request. */
+    public static final String API_VERSION = "1.11.3";
+
+    /** The attribute in which a client states its {@link #API_VERSION}. */
+    public static final String VERSION_ATTRIBUTE = "nomad.version";
+
     private final RegionRows rows;
 
     public NodeWriter(RegionRows rows) {
         this.rows = rows;
+    }
+
+    /** Whether no machine is behind the node: a client always reports the memory that it has found. */
+    public static boolean isSimulated(Node node) {
+        return !node.attributes().containsKey("memory.totalbytes");
+    }
+
+    /** The host that the client advertises, else its address for tasks; empty if it has neither. */
+    private static String host(Node node) {
+        String advertised = node.attributes().get(ADDRESS_ATTRIBUTE);
+        if (advertised != null) {
+            String host = advertised.substring(0, Math.max(0, advertised.lastIndexOf(':')));
+            return host.replace("[", "").replace("]", "");
+        }
+        return isSimulated(node)
+                ? ""
+                : node.equipment().networks().stream()
+                        .flatMap(network -> network.addresses().stream())
+                        .map(NodeNetwork.Address::address)
+                        .findFirst()
+                        .orElse("");
     }
 
     /** The row of a node in a list. */
@@ -36,8 +63,8 @@ public final class NodeWriter {
         node.put("Datacenter", spec.datacenter());
         node.put("NodePool", spec.nodePool());
         node.put("NodeClass", spec.nodeClass());
-        node.put("Address", "");
-        node.put("Version", spec.attributes().getOrDefault("nomad.version", ""));
+        node.put("Address", host(spec));
+        node.put("Version", spec.attributes().getOrDefault(VERSION_ATTRIBUTE, ""));
         status(node, row);
         return node;
     }

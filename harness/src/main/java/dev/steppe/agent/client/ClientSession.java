@@ -43,8 +43,6 @@ public final class ClientSession implements Agent, ClientListener {
     static final int ENDED_KEPT_MAX = 50;
 
     private static final long RETRY_MS = 500;
-    /** Between two writes of task states: a machine on which everything fails must not fill the log. */
-    private static final long STATES_MS = 5_000;
     /** Between two reports: an allocation that starts changes several times, and others may start with it. */
     private static final long TOGETHER_MS = 50;
     /** Reports of one command. */
@@ -62,7 +60,6 @@ public final class ClientSession implements Agent, ClientListener {
     private final Attempt heartbeat = new Attempt();
     private final Attempt watch = new Attempt();
     private final Attempt report = new Attempt();
-    private final Attempt states = new Attempt();
     private final StoredTaskStates taskStates = new StoredTaskStates();
     private final VariableWatch variableWatch;
     private @Nullable ClientRuntime runtime;
@@ -191,13 +188,10 @@ public final class ClientSession implements Agent, ClientListener {
         if (watch.begin(nowMs)) {
             workCount += watch(client);
         }
-        if (!changes.isEmpty() && report.begin(nowMs)) {
+        if ((!changes.isEmpty() || taskStates.isDue(nowMs)) && report.begin(nowMs)) {
             workCount += report(client);
         }
         workCount += variableWatch.doWork(client);
-        if (taskStates.isPending() && states.begin(nowMs)) {
-            workCount += storeStates();
-        }
         return workCount;
     }
 
@@ -335,35 +329,51 @@ public final class ClientSession implements Agent, ClientListener {
             updates.add(next.getValue());
             isEverythingWanted |= !runs.containsKey(next.getKey()); // Found after a restart, and perhaps not wanted.
             run(next.getKey()).reported = next.getValue();
-            taskStates.changed(next.getValue());
+            taskStates.changed(next.getValue(), nowMs());
         }
-        ReportAllocations command = new ReportAllocations(
-                client.node().id(),
-                updates.stream()
-                        .map(update -> AllocationReports.of(update, run(update.id()).deploymentId))
-                        .toList());
-        servers.ask(requestId -> new GatewayMessage.Propose(requestId, command), answer -> {
-            boolean isDone = answer instanceof GatewayMessage.Accepted;
-            report.end(nowMs() + (isDone ? TOGETHER_MS : RETRY_MS));
-            for (AllocationUpdate update : updates) {
-                if (!isDone) {
-                    changes.putIfAbsent(update.id(), update);
-                } else if (update.status().isTerminal()) {
-                    onEnded(client, update.id());
-                }
-            }
-        });
-        return updates.size();
+        send(client, updates);
+        return 1;
     }
 
-    private int storeStates() {
-        Command command = taskStates.next();
-        servers.ask(requestId -> new GatewayMessage.Propose(requestId, command), answer -> {
-            // What is refused would be refused again, for instance by servers of an older build.
-            taskStates.ended(!(answer instanceof GatewayMessage.Accepted || answer instanceof GatewayMessage.Refused));
-            states.end(nowMs() + STATES_MS);
-        });
-        return 1;
+    /** Task states go first: whoever sees that an allocation runs or has ended also sees its tasks so. */
+    private void send(ClientRuntime client, List<AllocationUpdate> updates) {
+        if (taskStates.isDue(nowMs())) {
+            Command command = taskStates.next();
+            servers.ask(requestId -> new GatewayMessage.Propose(requestId, command), answer -> {
+                if (answer instanceof GatewayMessage.Accepted) {
+                    taskStates.accepted();
+                    send(client, updates);
+                } else if (answer instanceof GatewayMessage.Refused) {
+                    taskStates.refused();
+                    send(client, updates);
+                } else {
+                    taskStates.lost();
+                    onReported(client, updates, false);
+                }
+            });
+        } else if (updates.isEmpty()) {
+            onReported(client, updates, true);
+        } else {
+            ReportAllocations command = new ReportAllocations(
+                    client.node().id(),
+                    updates.stream()
+                            .map(update -> AllocationReports.of(update, run(update.id()).deploymentId))
+                            .toList());
+            servers.ask(
+                    requestId -> new GatewayMessage.Propose(requestId, command),
+                    answer -> onReported(client, updates, answer instanceof GatewayMessage.Accepted));
+        }
+    }
+
+    private void onReported(ClientRuntime client, List<AllocationUpdate> updates, boolean isAccepted) {
+        report.end(nowMs() + (isAccepted ? TOGETHER_MS : RETRY_MS));
+        for (AllocationUpdate update : updates) {
+            if (!isAccepted) {
+                changes.putIfAbsent(update.id(), update);
+            } else if (update.status().isTerminal()) {
+                onEnded(client, update.id());
+            }
+        }
     }
 
     private Run run(AllocationId id) {

@@ -1,6 +1,7 @@
 package dev.steppe.agent.client;
 
 import dev.steppe.client.AllocationUpdate;
+import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskStates;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
@@ -11,75 +12,112 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Leaves with the servers what became of tasks that failed or were restarted, for the time when this machine is gone.
- * Tasks that just run, or succeed, cost nothing. Owned by the session's thread.
+ * Decides which task states a client writes to the servers, and when. A task that starts, restarts or ends is written
+ * at once. Other events wait for the next write, at most {@link #EVENT_DELAY_MS}, so an allocation normally costs one
+ * write to start and one to end. Owned by the session's thread.
  */
 final class StoredTaskStates {
-    /** Rows of one command; the next one follows after a while, whatever happens on this machine. */
-    private static final int WRITES_MAX = 16;
+    static final long EVENT_DELAY_MS = 1_000;
 
-    /** What the servers have. */
-    private final Map<AllocationId, String> stored = new HashMap<>(); // look-up only, never iterated
-    /** What they should have; an empty text stands for nothing. */
-    private final TreeMap<AllocationId, String> pending = new TreeMap<>();
-    /** What is being written. */
-    private final Map<AllocationId, String> open = new TreeMap<>();
+    /** The longest value that servers of every release accept. */
+    static final int PORTABLE_MAX_BYTES = 4_096;
 
-    /** Takes the newest states into account. */
-    void changed(AllocationUpdate update) {
-        boolean isWorthKeeping =
-                update.tasks().values().stream().anyMatch(task -> task.failed() || task.restarts() > 0);
-        if (isWorthKeeping) {
-            want(update.id(), TaskStates.text(update.tasks(), TaskStateKeys.VALUE_MAX_BYTES));
+    private static final int COMMAND_MAX_BYTES = 64 << 10;
+
+    private final Map<AllocationId, Map<String, TaskState>> newest = new HashMap<>(); // look-up only, never iterated
+    private final NavigableMap<AllocationId, Map<String, TaskState>> unwritten = new TreeMap<>();
+    /**
+     * States that were part of a refused command. One collected allocation, or one value too long for an older server,
+     * makes the servers refuse all, so each gets another attempt: alone, and shortened.
+     */
+    private final NavigableMap<AllocationId, Map<String, TaskState>> refused = new TreeMap<>();
+
+    private final NavigableMap<AllocationId, Map<String, TaskState>> inFlight = new TreeMap<>();
+    private boolean isLastAttempt;
+    private long dueMs = Long.MAX_VALUE;
+
+    /** Records the newest states of an allocation. */
+    void changed(AllocationUpdate update, long nowMs) {
+        Map<String, TaskState> before = newest.getOrDefault(update.id(), Map.of());
+        if (update.tasks().isEmpty() || update.tasks().equals(before)) {
+            return;
         }
+        newest.put(update.id(), update.tasks());
+        unwritten.put(update.id(), update.tasks());
+        refused.remove(update.id());
+        dueMs = Math.min(dueMs, hasTransition(before, update.tasks()) ? nowMs : nowMs + EVENT_DELAY_MS);
     }
 
-    /** The allocation's files are gone, and its states may go as well. */
+    private static boolean hasTransition(Map<String, TaskState> before, Map<String, TaskState> after) {
+        return after.entrySet().stream().anyMatch(task -> {
+            TaskState was = before.get(task.getKey());
+            TaskState now = task.getValue();
+            return was == null
+                    ? now.phase() != TaskState.Phase.PENDING || now.restarts() > 0
+                    : now.phase() != was.phase() || now.restarts() != was.restarts();
+        });
+    }
+
+    /** The client has deleted the allocation. The servers keep its states as long as they keep the allocation. */
     void forget(AllocationId id) {
-        want(id, "");
+        newest.remove(id);
     }
 
-    private void want(AllocationId id, String text) {
-        if (text.equals(stored.getOrDefault(id, ""))) {
-            pending.remove(id);
-        } else {
-            pending.put(id, text);
-        }
+    boolean isDue(long nowMs) {
+        return nowMs >= dueMs;
     }
 
-    boolean isPending() {
-        return !pending.isEmpty();
-    }
-
-    /** The next writes. {@link #ended} follows before the next call. */
+    /** The next writes, when they are due. {@link #accepted}, {@link #refused} or {@link #lost} follows. */
     Command.WriteKeyValues next() {
+        isLastAttempt = unwritten.isEmpty();
+        if (isLastAttempt) {
+            return new Command.WriteKeyValues(List.of(takeFirst(refused, PORTABLE_MAX_BYTES)));
+        }
         List<Write> writes = new ArrayList<>();
-        while (writes.size() < WRITES_MAX && !pending.isEmpty()) {
-            Map.Entry<AllocationId, String> one = pending.pollFirstEntry();
-            String key = TaskStateKeys.of(one.getKey());
-            writes.add(
-                    one.getValue().isEmpty()
-                            ? Write.delete(key, Command.ANY_INDEX)
-                            : Write.put(key, Opaque.of(one.getValue()), Command.ANY_INDEX));
-            open.put(one.getKey(), one.getValue());
+        for (int sizeBytes = 0; sizeBytes < COMMAND_MAX_BYTES && !unwritten.isEmpty(); ) {
+            Write write = takeFirst(unwritten, TaskStateKeys.VALUE_MAX_BYTES);
+            sizeBytes += write.key().length() + write.value().lengthBytes();
+            writes.add(write);
         }
         return new Command.WriteKeyValues(writes);
     }
 
-    /** The writes have ended; {@code isRepeated}: they may not have been carried out, and are to be repeated. */
-    void ended(boolean isRepeated) {
-        open.forEach((id, text) -> {
-            if (isRepeated) {
-                pending.putIfAbsent(id, text);
-            } else if (text.isEmpty()) {
-                stored.remove(id);
-            } else {
-                stored.put(id, text);
-            }
-        });
-        open.clear();
+    private Write takeFirst(NavigableMap<AllocationId, Map<String, TaskState>> queue, int maxBytes) {
+        Map.Entry<AllocationId, Map<String, TaskState>> first = queue.pollFirstEntry();
+        AllocationId id = first.getKey();
+        inFlight.put(id, first.getValue());
+        String text = TaskStates.text(first.getValue(), maxBytes);
+        // If not even the bare states fit, no row is better than an outdated one.
+        return text.isEmpty()
+                ? Write.delete(TaskStateKeys.of(id), Command.ANY_INDEX)
+                : Write.put(TaskStateKeys.of(id), Opaque.of(text), Command.ANY_INDEX);
+    }
+
+    void accepted() {
+        settle();
+    }
+
+    void refused() {
+        if (!isLastAttempt) {
+            refused.putAll(inFlight);
+        }
+        settle();
+    }
+
+    /** The writes may not have been applied, and are repeated. */
+    void lost() {
+        inFlight.forEach(unwritten::putIfAbsent);
+        settle();
+    }
+
+    private void settle() {
+        inFlight.clear();
+        if (unwritten.isEmpty() && refused.isEmpty()) {
+            dueMs = Long.MAX_VALUE;
+        }
     }
 }

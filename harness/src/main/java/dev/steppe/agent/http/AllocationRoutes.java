@@ -4,17 +4,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.IdPrefix;
+import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
-import dev.steppe.client.AllocationUpdate;
-import dev.steppe.client.TaskStates;
 import dev.steppe.command.Command;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
-import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.state.StateContent;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +30,7 @@ final class AllocationRoutes {
         return List.of(
                 Route.read("/v1/allocations", "lists allocations", "AllocationStub[]", AllocationRoutes::list)
                         .shared()
-                        .with("prefix", "filter", "per_page", "next_token", "reverse"),
+                        .with("prefix", "resources", "task_states", "filter", "per_page", "next_token", "reverse"),
                 Route.read("/v1/allocation/{id}", "shows an allocation", "Allocation", AllocationRoutes::show),
                 Route.write(
                         "PUT",
@@ -45,6 +42,8 @@ final class AllocationRoutes {
 
     private static Found list(Call call, RegionState state) {
         IdPrefix prefix = Prefixes.of(call);
+        boolean hasResources = call.query().flag("resources");
+        boolean hasTaskStates = !call.query().has("task_states") || call.query().flag("task_states");
         return Found.list(
                 state,
                 () -> {
@@ -62,11 +61,20 @@ final class AllocationRoutes {
                     return new Listing<Allocation>(
                                     row -> Listing.place(row.id().term())
                                             + Listing.place(row.id().sequence()),
-                                    writer::stub,
+                                    row -> stub(writer, row, hasResources, hasTaskStates),
                                     writer::allocation)
                             .write(rows, call.query());
                 },
                 Table.ALLOCATIONS);
+    }
+
+    private static ObjectNode stub(
+            AllocationWriter writer, Allocation row, boolean hasResources, boolean hasTaskStates) {
+        ObjectNode stub = writer.stub(row);
+        if (hasResources) {
+            stub.set("AllocatedResources", writer.allocatedResources(row));
+        }
+        return hasTaskStates ? stub : stub.putNull("TaskStates");
     }
 
     private static @Nullable Allocation named(Call call, RegionState state) {
@@ -79,25 +87,13 @@ final class AllocationRoutes {
         if (row == null) {
             return Found.nothing(state, Table.ALLOCATIONS, NO_ALLOCATION);
         }
-        Found found = Found.ofJob(row.slot().job(), row.modifyIndex(), () -> whole(call, row, state));
-        String address = TaskRoutes.remoteAddress(call);
+        AllocationWriter writer = new AllocationWriter(state.rows());
+        Found found = Found.ofJob(row.slot().job(), writer.modifyIndex(row), () -> writer.allocation(row));
+        // A client of an earlier release stores the states of its tasks only after a failure, but answers for them.
+        String address = ReportedTasks.exist(state.view(), row) ? "" : TaskRoutes.remoteAddress(call);
         return address.isEmpty()
                 ? found
                 : found.with(new Found.Remote("TaskStates", address, TaskRoutes.statesPath(call.path("id"))));
-    }
-
-    /** With the states of its tasks as its client says, or has said before it was gone. */
-    private static ObjectNode whole(Call call, Allocation row, RegionState state) {
-        ObjectNode node = new AllocationWriter(state.rows()).allocation(row);
-        NodeClient client = call.region().access().client(row.nodeId());
-        AllocationUpdate latest = client == null ? null : client.latest(row.id());
-        KeyValue stored = latest == null ? state.view().keyValue(TaskStateKeys.of(row.id())) : null;
-        if (latest != null) {
-            node.set("TaskStates", TaskStates.of(latest.tasks()));
-        } else if (stored != null) {
-            node.set("TaskStates", TaskStates.parse(stored.value().text()));
-        }
-        return node;
     }
 
     private static CompletionStage<Written> stop(Call call) {

@@ -167,7 +167,7 @@ final class EvaluationRoutes {
         if (evaluation == null || rows.isEmpty()) {
             return Found.of(state, JsonNodeFactory.instance::arrayNode, Table.ALLOCATIONS);
         }
-        long index = rows.stream().mapToLong(Allocation::modifyIndex).max().orElse(1);
+        long index = rows.stream().mapToLong(writer::modifyIndex).max().orElse(1);
         return Found.ofJob(evaluation.job(), index, () -> {
             ArrayNode list = JsonNodeFactory.instance.arrayNode();
             rows.forEach(row -> list.add(writer.stub(row)));

@@ -10,6 +10,7 @@ import dev.steppe.agent.api.EvaluationWriter;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.api.RegionRows;
+import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.model.job.JobKey;
@@ -195,13 +196,14 @@ final class EventStreams {
             }
         }
         AllocationWriter allocations = new AllocationWriter(rows);
-        for (AllocationId id : journal.allocations()) {
+        for (AllocationId id : ReportedTasks.changedAllocations(view)) {
             Allocation row = view.allocation(id);
-            if (row != null && row.modifyIndex() > since) {
-                String type = row.createIndex() == row.modifyIndex() ? "PlanResult" : "AllocationUpdated";
+            long index = row == null ? 0 : allocations.modifyIndex(row);
+            if (row != null && index > since) {
+                String type = row.createIndex() == index ? "PlanResult" : "AllocationUpdated";
                 ObjectNode json = allocations.stub(row);
-                events.add(
-                        ofJob(row.modifyIndex(), "Allocation", type, row.slot().job(), json));
+                json.set("AllocatedResources", allocations.allocatedResources(row));
+                events.add(ofJob(index, "Allocation", type, row.slot().job(), json));
             }
         }
         for (long id : journal.deployments()) {

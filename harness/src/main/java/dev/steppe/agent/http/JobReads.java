@@ -201,7 +201,7 @@ final class JobReads {
                 .filter(row -> isAll || row.origin().jobCreateIndex() == incarnation)
                 .toList();
         AllocationWriter writer = new AllocationWriter(state.rows());
-        return rows(call, state, Table.ALLOCATIONS, rows, Allocation::modifyIndex, writer::stub);
+        return rows(call, state, Table.ALLOCATIONS, rows, writer::modifyIndex, writer::stub);
     }
 
     private static Found evaluations(Call call, RegionState state) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.api.NodeWriter;
+import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.Times;
@@ -156,7 +157,7 @@ final class NodeRoutes {
             Allocation row = content.allocationAt(at);
             if (row.nodeId().equals(nodeId)) {
                 rows.add(row);
-                index = Math.max(index, row.modifyIndex());
+                index = Math.max(index, ReportedTasks.modifyIndex(state.view(), row));
             }
         }
         return Found.ofNode(nodeId, index, () -> {

@@ -3,6 +3,7 @@ package dev.steppe.agent.http;
 import dev.steppe.agent.api.EntryTimes;
 import dev.steppe.agent.api.PublicIds;
 import dev.steppe.agent.api.RegionRows;
+import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.Found.Interest;
 import dev.steppe.agent.http.RegionState.Changes;
 import dev.steppe.model.job.JobKey;
@@ -167,7 +168,7 @@ final class RegionFeed {
                 touched.add(new Found.OfJob(job));
             }
         }
-        for (AllocationId id : journal.allocations()) {
+        for (AllocationId id : ReportedTasks.changedAllocations(view)) {
             Allocation row = view.allocation(id);
             if (row != null) {
                 touched.add(new Found.OfJob(row.slot().job()));

@@ -1,6 +1,7 @@
 package dev.steppe.agent.http;
 
 import dev.steppe.agent.api.RegionRows;
+import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
 import java.util.Set;
@@ -46,14 +47,18 @@ record RegionState(RegionRows rows, Changes changes) {
                     || (before.config().equals(view.config())
                             && before.pools().equals(view.pools())
                             && before.volumes().equals(view.volumes()));
+            // To readers, the states of tasks are part of their allocations.
+            long taskStateCount = journal.keys().stream()
+                    .filter(key -> key.startsWith(TaskStateKeys.PREFIX))
+                    .count();
             return new Changes(
                     journal.jobs().isEmpty() ? jobs : at,
-                    journal.allocations().isEmpty() ? allocations : at,
+                    journal.allocations().isEmpty() && taskStateCount == 0 ? allocations : at,
                     journal.evaluations().length == 0 ? evaluations : at,
                     journal.deployments().length == 0 ? deployments : at,
                     before.nodeHash() == view.nodeHash() ? nodes : at,
                     isSameConfig ? settings : at,
-                    journal.keys().isEmpty() ? keyValues : at);
+                    journal.keys().size() == taskStateCount ? keyValues : at);
         }
 
         private long of(Table table) {

@@ -3,6 +3,7 @@ package dev.steppe.agent.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.CheckResult;
@@ -208,8 +209,8 @@ final class TaskRoutes {
 
     private static CompletionStage<Written> states(Call call) {
         AllocationUpdate latest = latest(call);
-        return CompletableFuture.completedFuture(
-                new Written(0, TaskStates.of(latest == null ? Map.of() : latest.tasks())));
+        return CompletableFuture.completedFuture(new Written(
+                0, ReportedTasks.withEventFields(TaskStates.of(latest == null ? Map.of() : latest.tasks()))));
     }
 
     private static CompletionStage<Written> checks(Call call) {

@@ -8,28 +8,26 @@ import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.TaskEvent;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskState.Phase;
-import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.TaskStateKeys;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Which states of tasks a client leaves with the servers. */
+/** Which task states a client writes to the servers, and when. */
 final class StoredTaskStatesTest {
     private final StoredTaskStates states = new StoredTaskStates();
 
-    private static AllocationUpdate update(long number, boolean hasFailed, int restarts, String message) {
-        TaskEvent event = new TaskEvent("Terminated", 1, message, Collections.emptySortedMap());
-        TaskState task = new TaskState(Phase.DEAD, hasFailed, restarts, 0, 1, 2, Collections.nCopies(10, event));
+    private static AllocationUpdate update(long number, Phase phase, int restarts, String message) {
+        TaskEvent event = new TaskEvent("Event", 1, message, Collections.emptySortedMap());
+        TaskState task = new TaskState(phase, false, restarts, 0, 1, 2, Collections.nCopies(10, event));
         return new AllocationUpdate(
                 new AllocationId(1, number),
-                hasFailed ? ClientStatus.FAILED : ClientStatus.COMPLETE,
+                ClientStatus.RUNNING,
                 0,
                 Health.UNKNOWN,
                 "",
@@ -39,48 +37,58 @@ final class StoredTaskStatesTest {
 
     private List<Write> written() {
         List<Write> writes = states.next().writes();
-        states.ended(false);
+        states.accepted();
         return writes;
     }
 
     @Test
-    void tasksThatSucceedCostNothing() {
-        for (int number = 0; number < 1_000; number++) {
-            states.changed(update(number, false, 0, "Exit Code: 0"));
-            states.forget(new AllocationId(1, number));
+    void manyAllocationsThatStartTogetherCostOneCommand() {
+        for (int number = 0; number < 40; number++) {
+            states.changed(update(number, Phase.PENDING, 0, "received"), 0);
+            assertFalse(states.isDue(0));
         }
-        assertFalse(states.isPending());
+        for (int number = 0; number < 40; number++) {
+            states.changed(update(number, Phase.RUNNING, 0, "started"), 0);
+        }
+        assertTrue(states.isDue(0));
+        assertEquals(40, written().size());
+        assertFalse(states.isDue(Long.MAX_VALUE - 1));
     }
 
     @Test
-    void aFailureIsWrittenOnceAndDeletedWithTheFilesOfItsAllocation() {
-        AllocationUpdate failed = update(7, true, 0, "Exit Code: 3");
-        states.changed(failed);
-        List<Write> first = written();
-        assertEquals(1, first.size());
-        assertTrue(first.get(0).value().text().contains("Exit Code: 3"));
-        states.changed(failed);
-        assertFalse(states.isPending(), "the servers have it");
-        states.forget(failed.id());
-        assertEquals(Kind.DELETE, written().get(0).kind());
+    void anEventWithoutATransitionIsWrittenLaterAndAnEqualStateNever() {
+        states.changed(update(1, Phase.RUNNING, 0, "started"), 0);
+        written();
+        states.changed(update(1, Phase.RUNNING, 0, "started"), 0);
+        assertFalse(states.isDue(StoredTaskStates.EVENT_DELAY_MS));
+        states.changed(update(1, Phase.RUNNING, 0, "signalled"), 0);
+        assertFalse(states.isDue(StoredTaskStates.EVENT_DELAY_MS - 1));
+        assertTrue(states.isDue(StoredTaskStates.EVENT_DELAY_MS));
     }
 
     @Test
-    void whatMayBeLostIsWrittenAgainUnlessThereIsNews() {
-        states.changed(update(1, false, 1, "first"));
+    void lostWritesAreRepeatedWithTheNewestStates() {
+        states.changed(update(1, Phase.PENDING, 1, "first"), 0);
+        states.changed(update(2, Phase.PENDING, 1, "other"), 0);
         states.next();
-        states.changed(update(1, false, 2, "second"));
-        states.ended(true);
+        states.lost();
+        states.changed(update(1, Phase.PENDING, 2, "second"), 0);
         List<Write> again = written();
-        assertEquals(1, again.size());
+        assertEquals(2, again.size());
         assertTrue(again.get(0).value().text().contains("second"));
     }
 
     @Test
-    void longEventsAreLeftOutFromTheOldestOn() {
-        states.changed(update(1, true, 0, "x".repeat(1_000)));
+    void afterARefusalEachAllocationIsTriedOnceMoreAloneAndShortened() {
+        states.changed(update(1, Phase.DEAD, 0, "collected"), 0);
+        states.changed(update(2, Phase.DEAD, 0, "x".repeat(1_000)), 0);
+        states.next();
+        states.refused();
+        assertEquals(1, states.next().writes().size());
+        states.refused();
         String text = written().get(0).value().text();
-        assertTrue(text.length() <= TaskStateKeys.VALUE_MAX_BYTES, "" + text.length());
-        assertEquals(3, text.split("Terminated", -1).length - 1);
+        assertTrue(text.length() <= StoredTaskStates.PORTABLE_MAX_BYTES, "" + text.length());
+        assertEquals(3, text.split("x{1000}", -1).length - 1, "the oldest events are left out");
+        assertFalse(states.isDue(0));
     }
 }

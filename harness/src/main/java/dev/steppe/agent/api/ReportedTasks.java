@@ -1,0 +1,121 @@
+package dev.steppe.agent.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.state.StateView;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the task states that clients store beside their allocations. The API shows both rows as one object, whose
+ * status and index depend on both.
+ */
+public final class ReportedTasks {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** The field in which programs look for the message of an event, by its type. */
+    private static final Map<String, String> MESSAGE_FIELDS = Map.of(
+            "Task Setup", "Message",
+            "Setup Failure", "SetupError",
+            "Driver Failure", "DriverError",
+            "Failed Validation", "ValidationError",
+            "Restart Signaled", "RestartReason",
+            "Not Restarting", "RestartReason");
+
+    private ReportedTasks() {}
+
+    private static @Nullable KeyValue stored(StateView view, Allocation row) {
+        return view.keyValue(TaskStateKeys.of(row.id()));
+    }
+
+    /** Whether the client of the allocation has stored the states of its tasks. */
+    public static boolean exist(StateView view, Allocation row) {
+        return stored(view, row) != null;
+    }
+
+    /** The last entry that changed the allocation or its tasks. */
+    public static long modifyIndex(StateView view, Allocation row) {
+        KeyValue stored = stored(view, row);
+        return Math.max(row.modifyIndex(), stored == null ? 0 : stored.modifyIndex());
+    }
+
+    /** The allocations that {@code view} has changed, or whose tasks it has; each once. */
+    public static Set<AllocationId> changedAllocations(StateView view) {
+        Set<AllocationId> changed = new LinkedHashSet<>(view.journal().allocations());
+        for (String key : view.journal().keys()) {
+            AllocationId id = TaskStateKeys.allocationOf(key);
+            if (id != null) {
+                changed.add(id);
+            }
+        }
+        return changed;
+    }
+
+    /**
+     * The status that users see. For the scheduler an allocation stays running once it has started; here it is pending
+     * again while none of its tasks runs and one waits to be started.
+     */
+    static ClientStatus status(StateView view, Allocation row) {
+        ClientStatus status = row.status().client();
+        KeyValue stored = status == ClientStatus.RUNNING ? stored(view, row) : null;
+        if (stored == null) {
+            return status;
+        }
+        // Summaries need this for every allocation, so the text is not parsed. Quotes in messages are escaped.
+        String text = stored.value().text();
+        boolean isWaiting = !text.contains("\"State\":\"running\"") && text.contains("\"State\":\"pending\"");
+        return isWaiting ? ClientStatus.PENDING : status;
+    }
+
+    /** The states by task; null if none are stored, or they cannot be read. */
+    static @Nullable JsonNode states(StateView view, Allocation row) {
+        KeyValue stored = stored(view, row);
+        try {
+            return stored != null && JSON.readTree(stored.value().text()) instanceof ObjectNode states
+                    ? withEventFields(states)
+                    : null;
+        } catch (IOException unreadable) {
+            return null;
+        }
+    }
+
+    /** Adds to each event the typed fields that repeat its details and message; they are not stored twice. */
+    public static JsonNode withEventFields(JsonNode states) {
+        for (JsonNode state : states) {
+            for (JsonNode element : state.path("Events")) {
+                if (element instanceof ObjectNode event) {
+                    addFields(event);
+                }
+            }
+        }
+        return states;
+    }
+
+    private static void addFields(ObjectNode event) {
+        JsonNode details = event.path("Details");
+        if (details.has("exit_code")) {
+            event.put("ExitCode", details.path("exit_code").asInt());
+            event.put("Signal", details.path("signal").asInt());
+            event.put("Message", details.path("exit_message").asText());
+        }
+        if (details.has("start_delay")) {
+            event.put("StartDelay", details.path("start_delay").asLong());
+        }
+        if (details.has("fails_task")) {
+            event.put("FailsTask", true);
+        }
+        String messageField = MESSAGE_FIELDS.get(event.path("Type").asText());
+        if (messageField != null) {
+            event.set(messageField, event.get("DisplayMessage"));
+        }
+    }
+}
