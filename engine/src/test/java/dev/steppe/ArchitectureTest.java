@@ -30,6 +30,7 @@ final class ArchitectureTest {
                     model.condition  | DETERMINISTIC |
                     model.job.need   | DETERMINISTIC | model.condition
                     model.job.policy | DETERMINISTIC |
+                    model.time       | DETERMINISTIC |
                     model.timetable  | DETERMINISTIC |
                     model.job        | DETERMINISTIC | model.condition model.job.need model.job.policy model.timetable
                     model.config     | DETERMINISTIC | model.job

@@ -78,6 +78,11 @@ public final class PlanApplier {
      * overlay is cleared, and sequence numbers start again.
      */
     public void changeTerm(long newTerm) {
+        changeTerm(newTerm, 0);
+    }
+
+    /** The same; if the term is a new one, its sequence numbers begin above {@code sequenceBase}. */
+    public void changeTerm(long newTerm, long sequenceBase) {
         if (newTerm < term) {
             throw Invariant.broken("the term went back: new, old", newTerm, term);
         }
@@ -91,7 +96,7 @@ public final class PlanApplier {
         parked.clear();
         batch = new PlanEntry();
         overlay.clear();
-        lastSequence = newTerm == term ? lastSequence : 0;
+        lastSequence = newTerm == term ? lastSequence : sequenceBase;
         givenUpSequence = lastSequence;
         term = newTerm;
     }

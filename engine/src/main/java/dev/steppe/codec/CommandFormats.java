@@ -2,6 +2,7 @@ package dev.steppe.codec;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.BeginEpoch;
 import dev.steppe.command.Command.Collect;
 import dev.steppe.command.Command.CommitPlans;
 import dev.steppe.command.Command.ConcludeEvaluations;
@@ -296,6 +297,12 @@ public final class CommandFormats {
                 out.text(command.name());
             },
             in -> new DispatchNamed(DISPATCH.take(in), in.text()));
+
+    public static final CommandFormat<BeginEpoch> BEGIN_EPOCH = rare(
+            23,
+            BeginEpoch.class,
+            (command, out) -> out.var(command.originMs()).var(command.salt()),
+            in -> new BeginEpoch(in.var(), in.var()));
 
     private CommandFormats() {}
 

@@ -422,6 +422,14 @@ public sealed interface Command {
      */
     record RaiseLevel(int level) implements Command {}
 
+    /**
+     * Begins an {@linkplain dev.steppe.model.time.Epoch epoch} with this entry. Changes no row.
+     *
+     * @param originMs Unix milliseconds that correspond to log time 0, by the leader's wall clock
+     * @param salt random
+     */
+    record BeginEpoch(long originMs, long salt) implements Command {}
+
     /** Creates or changes a node pool. */
     record PutNodePool(NodePool pool) implements OfOperator {
         /** Refuses null. */

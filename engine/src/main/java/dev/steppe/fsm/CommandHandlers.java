@@ -1,6 +1,7 @@
 package dev.steppe.fsm;
 
 import dev.steppe.model.job.Job;
+import dev.steppe.state.StateStore;
 import java.util.function.ToLongFunction;
 
 /** Those handlers of commands that have state or collaborators, for one state machine. Owned by the apply agent. */
@@ -11,8 +12,10 @@ final class CommandHandlers {
     final ChildCommands children;
     final RolloutCommands rollouts;
     final CollectionCommands collections;
+    final EpochCommands epochs;
 
-    CommandHandlers(ToLongFunction<Job> specHash, HistorySink history) {
+    CommandHandlers(ToLongFunction<Job> specHash, HistorySink history, StateStore store) {
+        epochs = new EpochCommands(store);
         jobs = new JobCommands(specHash);
         versions = new VersionCommands(jobs);
         children = new ChildCommands(jobs);

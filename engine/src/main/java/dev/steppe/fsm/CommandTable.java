@@ -102,6 +102,9 @@ public final class CommandTable {
                     .scopedBy(CommandRules::ownTaskStates)
                     .appliedBy(KeyValueCommands::write),
             row(CommandFormats.RAISE_LEVEL, Role.LEADER).appliedBy(SettingCommands::level),
+            row(CommandFormats.BEGIN_EPOCH, Role.LEADER)
+                    .since(ApplyRule.KEEPS_TIMELINE, "keep times")
+                    .appliedWith((handlers, entry, command) -> handlers.epochs.begin(entry, command)),
             row(CommandFormats.COLLECT, Role.LEADER)
                     .appliedWith((handlers, entry, command) -> handlers.collections.collect(entry, command)));
 

@@ -56,7 +56,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         this.store = store;
         this.published = published;
         this.history = history;
-        handlers = new CommandHandlers(codec::specHash, history);
+        handlers = new CommandHandlers(codec::specHash, history, store);
     }
 
     @Override
@@ -72,7 +72,9 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
     /** Applies one command and returns its outcome. */
     public CommandOutcome apply(EntryPosition at, Command command) {
         EntryTx entry = new EntryTx(store.tx(), at, codec::specHash);
-        return CommandTable.of(command).apply(handlers, entry, command);
+        CommandOutcome outcome = CommandTable.of(command).apply(handlers, entry, command);
+        store.recordTime(at.index(), at.logTimeMs());
+        return outcome;
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.steppe.applier.ApplierConfig;
 import dev.steppe.applier.ApplierOutput;
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.applier.PlanApplier;
+import dev.steppe.base.Entropy;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.leader.ApplierMessage.PlanSubmitted;
@@ -31,6 +32,9 @@ public final class ApplierAgent implements WakeableAgent {
     private static final int OPEN_MAX = 64;
     private static final int DRAIN_MAX = 256;
 
+    /** Half of what an allocation id has room for. */
+    private static final long SEQUENCE_BASE_MAX = 1L << 42;
+
     private final WakeupSignal signal = new WakeupSignal();
     private final Mailbox<ApplierMessage> inbox = new Mailbox<>(4_096, signal);
     /** A queue for each planner, so that no two planners write to the same queue. */
@@ -43,6 +47,7 @@ public final class ApplierAgent implements WakeableAgent {
     private final Proposals proposals;
     private final PlanApplier applier;
     private final ServerWatch watch;
+    private final Entropy entropy;
     private int nextQueue;
     private long term;
     private long nextTicket = 1;
@@ -50,9 +55,26 @@ public final class ApplierAgent implements WakeableAgent {
     /** An answer that was not delivered yet, because the planner's mailbox was full. */
     private record Undelivered(PlanSubmitted submitted, PlanAnswer answer) {}
 
-    /** An applier that leads in no term yet; {@code watch} receives the progress of plans. */
+    /** An applier that numbers the plans of each term from 1. */
     public ApplierAgent(
             RaftServer<CommandOutcome> raft, Published<StateView> published, ApplierConfig config, ServerWatch watch) {
+        this(raft, published, config, watch, () -> 0);
+    }
+
+    /**
+     * An applier that leads in no term yet.
+     *
+     * @param watch receives the progress of plans
+     * @param entropy chooses where the sequence numbers of each term begin. A region that is restored or begins anew
+     *     repeats terms, and must not repeat the ids of allocations that clients may still run
+     */
+    public ApplierAgent(
+            RaftServer<CommandOutcome> raft,
+            Published<StateView> published,
+            ApplierConfig config,
+            ServerWatch watch,
+            Entropy entropy) {
+        this.entropy = entropy;
         this.watch = watch;
         this.published = published;
         this.proposals = new Proposals(raft, inbox, OPEN_MAX);
@@ -88,7 +110,7 @@ public final class ApplierAgent implements WakeableAgent {
 
     void onTerm(long newTerm) {
         term = newTerm;
-        applier.changeTerm(newTerm);
+        applier.changeTerm(newTerm, entropy.nextBelow(SEQUENCE_BASE_MAX));
     }
 
     private void deliver(ApplierMessage message) {

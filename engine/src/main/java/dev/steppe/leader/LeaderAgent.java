@@ -19,6 +19,7 @@ import dev.steppe.runtime.WakeupSignal;
 import dev.steppe.state.StateView;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs all tasks of a leader except planning: leases evaluations, watches deployments and heartbeats, answers clients
@@ -48,6 +49,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final Authorizer authorizer = new Authorizer();
     private final GroupRequests group;
     private VariableRequests variables;
+    private @Nullable EpochStarter epochs;
     private MemberLinks members = MemberLinks.NONE;
     private LeaderRequests toLeader = toLeader();
     private boolean leading;
@@ -103,6 +105,11 @@ public final class LeaderAgent implements WakeableAgent {
         variables = new VariableRequests(reader, inbox);
     }
 
+    /** Sets who begins epochs; without, the state keeps no wall-clock times. Call it before the agent runs. */
+    public void connect(EpochStarter starter) {
+        epochs = starter;
+    }
+
     private LeaderRequests toLeader() {
         return new LeaderRequests(new MemberRoute(), members.patience(), members::clockMs);
     }
@@ -148,6 +155,9 @@ public final class LeaderAgent implements WakeableAgent {
         leading = true;
         leaderId = raft.status().memberId();
         levelUpgrade.lead(seen.level(), raft.logTimeMs());
+        if (epochs != null) {
+            epochs.lead(levelUpgrade.level(), raft.logTimeMs());
+        }
         leaderTasks.lead(term, seen, raft.logTimeMs());
         federation.lead(term, seen);
         hasLed = true;
@@ -254,6 +264,7 @@ public final class LeaderAgent implements WakeableAgent {
         workCount += onViews() + onRequests();
         if (leading) {
             workCount += levelUpgrade.doWork(raft.logTimeMs());
+            workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.logTimeMs());
             workCount += leaderTasks.doWork(raft.logTimeMs());
             leaderTasks.expireNodes(handledUntilMs);
             workCount += federation.doWork() + group.doWork();

@@ -148,6 +148,14 @@ public final class FederationState {
         submissions.close(sentence, output);
     }
 
+    /**
+     * Tickets, of which watchers make the ids of rollouts, begin above {@code ticket}. A region that is restored or
+     * begins anew repeats terms, and must not repeat an id that other regions know.
+     */
+    public void numberTicketsAbove(long ticket) {
+        submissions.numberTicketsAbove(ticket);
+    }
+
     /** Why there is no watcher; empty if there is one. */
     public String watcherAbsence() {
         return watcherAbsence;

@@ -39,6 +39,10 @@ final class PendingSubmissions {
         this.directory = directory;
     }
 
+    void numberTicketsAbove(long ticket) {
+        lastTicket = Math.max(lastTicket, ticket);
+    }
+
     /** Passes a submission to the watcher, or refuses it at once. */
     void submit(long clientToken, Submission submission, FederationOutput output) {
         Job job = submission.job();

@@ -9,6 +9,7 @@ import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.leader.ApplierAgent;
 import dev.steppe.leader.DeploymentWatcher;
+import dev.steppe.leader.EpochStarter;
 import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.GarbageCollector;
 import dev.steppe.leader.GuardedWatch;
@@ -63,6 +64,7 @@ final class ServerWiring {
     private static final int MAILS_MAX = 65_536;
     private static final int VIEWS_MAX = 4_096;
     private static final int LEADER_PROPOSALS_MAX = 4_096;
+    private static final long TICKET_BASE_MAX = 1_000_000_000;
     private static final String ARCHIVE_FOLDER = "archive";
     private static final String NO_WATCHER =
             "no rollout watcher is on the class path of this server: a multi-region job"
@@ -152,6 +154,7 @@ final class ServerWiring {
         RolloutWatcherProvider provider = WatcherProviders.choose(WatcherProviders.installed(), config.watcherName());
         FederationState state =
                 new FederationState(FederationState.Timing.DEFAULT, directory(), provider == null ? NO_WATCHER : "");
+        state.numberTicketsAbove(world.entropy().get().nextBelow(TICKET_BASE_MAX));
         FederationTasks federation =
                 new FederationTasks(config.region(), raft, state, proposals, leaderInbox, published);
         ApplierAgent applier = new ApplierAgent(
@@ -160,7 +163,8 @@ final class ServerWiring {
                 ApplierConfig.DEFAULT
                         .with(config.work().closing())
                         .withBytesMax(config.raft().maxEntryBytes()),
-                world.watch());
+                world.watch(),
+                world.entropy().get());
         List<PlannerAgent> planners = new ArrayList<>();
         LeaderTasks leaderTasks = new LeaderTasks(
                 proposals,
@@ -183,6 +187,8 @@ final class ServerWiring {
         LeaderAgent leader = new LeaderAgent(new LeaderAgent.Parts(
                 raft, leaderSignal, leaderInbox, views, published, proposals, federation, leaderTasks, handler));
         leader.connect(world.variables());
+        leader.connect(
+                new EpochStarter(proposals, world.wallClock(), world.entropy().get()));
         WatcherAgent watching = provider == null
                 ? null
                 : new WatcherAgent(

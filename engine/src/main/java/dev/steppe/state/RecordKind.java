@@ -8,7 +8,7 @@ import java.util.List;
  *
  * <pre>
  *  image   HEAD, CONFIG?, PAST?, POOL*, VOLUME*, CLASS*, NODE*,
- *          (JOB, VERSION*, STAGED?)*, ALLOCATION*, EVALUATION*, DEPLOYMENT*, KEY_VALUE*, END
+ *          (JOB, VERSION*, STAGED?)*, ALLOCATION*, EVALUATION*, DEPLOYMENT*, KEY_VALUE*, EPOCH*, MARKS*, END
  *  record  u8 kind, i32 length of the values, then the values in the encoding of {@code codec}
  * </pre>
  */
@@ -37,14 +37,20 @@ enum RecordKind {
     DEPLOYMENT(12),
     /** From format 3 on. */
     KEY_VALUE(14),
+    /** From format 4 on. */
+    EPOCH(15),
+    /** A run of marks of the timeline; from format 4 on. */
+    MARKS(16),
     END(13);
 
     /**
-     * Newest version of the format: defined by the list above and the values of every record. Only states whose
-     * key-value table was written to, or with a covered version, are written in it, so that old builds can read all
-     * others.
+     * Newest version of the format: defined by the list above and the values of every record. Only states with a
+     * timeline are written in it, so that old builds can read all others.
      */
-    static final int FORMAT_VERSION = 3;
+    static final int FORMAT_VERSION = 4;
+
+    /** The format before timelines; for states whose key-value table was written to, or with a covered version. */
+    static final int FORMAT_WITHOUT_TIMELINE = 3;
 
     /** The format before there were key-values; for states with a node that was drained. */
     static final int FORMAT_WITHOUT_KEY_VALUES = 2;
@@ -67,7 +73,7 @@ enum RecordKind {
     static final int MAX_BYTES = 64 << 20;
 
     /** Number of codes, from 0. */
-    static final int CODES = 15;
+    static final int CODES = 17;
 
     private static final List<RecordKind> IN_ORDER = List.of(values());
 
@@ -95,9 +101,12 @@ enum RecordKind {
      * are counted in its JOB record.
      */
     boolean isPromised(int version) {
-        return this == KEY_VALUE
-                ? version > FORMAT_WITHOUT_KEY_VALUES
-                : this != HEAD && this != VERSION && this != STAGED && this != END;
+        return switch (this) {
+            case HEAD, VERSION, STAGED, END -> false;
+            case KEY_VALUE -> version > FORMAT_WITHOUT_KEY_VALUES;
+            case EPOCH, MARKS -> version > FORMAT_WITHOUT_TIMELINE;
+            default -> true;
+        };
     }
 
     /** The next kind; END has none. */

@@ -21,6 +21,8 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.model.time.Epoch;
+import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.table.NodeClass;
 import org.agrona.ExpandableArrayBuffer;
@@ -107,6 +109,18 @@ final class RowWriter {
 
     void past(Past row) {
         write(RecordKind.PAST, ConfigCodecs.PAST, row);
+    }
+
+    void epoch(Epoch row) {
+        begin();
+        TimelineRecords.putEpoch(row, out);
+        end(RecordKind.EPOCH);
+    }
+
+    void marks(Timeline timeline, int run) {
+        begin();
+        TimelineRecords.putRun(timeline, run, out);
+        end(RecordKind.MARKS);
     }
 
     void pool(NodePool row) {

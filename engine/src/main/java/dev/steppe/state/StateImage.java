@@ -87,6 +87,8 @@ public final class StateImage implements SnapshotImage {
             case EVALUATION -> content.evaluationCount();
             case DEPLOYMENT -> content.deploymentCount();
             case KEY_VALUE -> keyValues.size();
+            case EPOCH -> view.timeline().epochs().size();
+            case MARKS -> TimelineRecords.runCount(view.timeline());
         };
     }
 
@@ -104,6 +106,8 @@ public final class StateImage implements SnapshotImage {
             case EVALUATION -> piece.evaluation(content.evaluationAt(ordinal));
             case DEPLOYMENT -> piece.deployment(content.deploymentAt(ordinal));
             case KEY_VALUE -> piece.keyValue(keyValues.get(ordinal));
+            case EPOCH -> piece.epoch(view.timeline().epochs().get(ordinal));
+            case MARKS -> piece.marks(view.timeline(), ordinal);
             case END -> piece.end();
             case VERSION, STAGED -> throw Invariant.broken("written with its job", kind.name());
         }
@@ -122,8 +126,11 @@ public final class StateImage implements SnapshotImage {
 
     /** The oldest format that can hold the state. */
     private int version() {
-        if (view.keyValuesIndex() != 0 || isAnyCovered()) {
+        if (view.timeline().current() != null) {
             return RecordKind.FORMAT_VERSION;
+        }
+        if (view.keyValuesIndex() != 0 || isAnyCovered()) {
+            return RecordKind.FORMAT_WITHOUT_TIMELINE;
         }
         if (isDrained()) {
             return RecordKind.FORMAT_WITHOUT_KEY_VALUES;

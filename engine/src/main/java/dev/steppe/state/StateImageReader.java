@@ -27,6 +27,7 @@ public final class StateImageReader {
     private final SnapshotSource source;
     private final RowReader rows = new RowReader();
     private final StateLoader loader = new StateLoader();
+    private final TimelineRecords timeline = new TimelineRecords();
     private final int[] promised = new int[RecordKind.CODES];
     private final int[] seen = new int[RecordKind.CODES];
     private final int[] nodeClass = new int[1];
@@ -65,6 +66,7 @@ public final class StateImageReader {
             throw new MalformedBytes("the image promised " + Arrays.toString(promised) + " rows by kind and has "
                     + Arrays.toString(seen));
         }
+        loader.putTimeline(timeline.timeline());
         return loader;
     }
 
@@ -134,6 +136,8 @@ public final class StateImageReader {
             case EVALUATION -> loader.putEvaluation(rows.evaluation());
             case DEPLOYMENT -> loader.putDeployment(rows.deployment());
             case KEY_VALUE -> loader.putKeyValue(ConfigCodecs.KEY_VALUE.take(values));
+            case EPOCH -> timeline.takeEpoch(values);
+            case MARKS -> timeline.takeRun(values);
             case END -> promised[RecordKind.END.code] = 1;
         }
     }

@@ -11,6 +11,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.NodeClass;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateLoader {
     private final StateTx tx = new StateTx();
+    private Timeline timeline = Timeline.NONE;
 
     /** The same state with ordinals without gaps, as after a restore from a snapshot. Costs O(rows). */
     static StateLoader of(StateView view) {
@@ -52,6 +54,7 @@ public final class StateLoader {
         view.deployments().forEachOrdinal(ordinal -> loader.putDeployment(from.deploymentAt(ordinal)));
         from.keyValues().forEach(loader::putKeyValue);
         loader.putKeyValuesIndex(view.keyValuesIndex());
+        loader.putTimeline(view.timeline());
         return loader;
     }
 
@@ -115,6 +118,14 @@ public final class StateLoader {
     /** The log entry that last changed the key-value table; not called if none did. */
     void putKeyValuesIndex(long index) {
         tx.refillKeyValuesIndex(index);
+    }
+
+    void putTimeline(Timeline loaded) {
+        timeline = loaded;
+    }
+
+    Timeline timeline() {
+        return timeline;
     }
 
     /** A transaction that continues from the loaded rows. */

@@ -2,6 +2,8 @@ package dev.steppe.state;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.time.Epoch;
+import dev.steppe.model.time.Timeline;
 
 /**
  * The state of one region: the running transaction and the last committed view. Owned by the apply agent; any thread
@@ -12,6 +14,7 @@ public final class StateStore {
     private static final int ORDINALS_MAX = 1 << 28;
 
     private StateTx tx = new StateTx();
+    private Timeline timeline = Timeline.NONE;
     private StateView view;
 
     /** An empty state at the newest level. */
@@ -21,7 +24,7 @@ public final class StateStore {
 
     private StateStore(int level) {
         tx.putLevel(level);
-        view = new StateView(0, 0, tx.endBatch(0), tx);
+        view = new StateView(0, 0, tx.endBatch(0), tx, timeline);
     }
 
     /** The state before the first entry of a log: empty, and at level 0 until an entry raises it. */
@@ -37,6 +40,16 @@ public final class StateStore {
     /** The last view committed. */
     public StateView view() {
         return view;
+    }
+
+    /** Records the time of an entry that was applied. Costs O(rows) once an hour. */
+    public void recordTime(long index, long logTimeMs) {
+        timeline = TimelineRecorder.withEntry(timeline, tx, index, logTimeMs);
+    }
+
+    /** Begins an epoch with the entry that is being applied. */
+    public void begin(Epoch epoch) {
+        timeline = TimelineRecorder.withEpoch(timeline, tx, epoch);
     }
 
     /**
@@ -55,13 +68,12 @@ public final class StateStore {
             throw Invariant.broken("log time goes back: ms, ms before", logTimeMs, view.logTimeMs());
         }
         Journal journal = tx.endBatch(view.index());
-        view = new StateView(index, logTimeMs, journal, tx);
+        view = new StateView(index, logTimeMs, journal, tx, timeline);
         if (tx.hasMostlyGaps(ORDINALS_MAX)) {
             tx = StateLoader.of(view).tx();
             tx.forgetBatch();
-            view = new StateView(
-                    index, logTimeMs, journal,
-                    tx); // The journal stays valid: it has ids, and the ordinals of nodes, which have no gaps.
+            // The journal stays valid: it has ids, and the ordinals of nodes, which have no gaps.
+            view = new StateView(index, logTimeMs, journal, tx, timeline);
         }
         return view;
     }
@@ -80,6 +92,7 @@ public final class StateStore {
         }
         tx = loader.tx();
         tx.forgetBatch();
-        view = new StateView(index, logTimeMs, tx.endBatch(index), tx);
+        timeline = loader.timeline();
+        view = new StateView(index, logTimeMs, tx.endBatch(index), tx, timeline);
     }
 }

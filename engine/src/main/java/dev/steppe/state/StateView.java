@@ -5,6 +5,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.time.Timeline;
 import dev.steppe.state.page.PageCopies;
 import dev.steppe.state.page.Rows;
 import dev.steppe.state.table.JobIndex;
@@ -33,8 +34,10 @@ public final class StateView extends StateReads {
     private final Rows<Deployment> deployments;
     private final Settings settings;
     private final KeyValueRows keyValueRows;
+    private final Timeline timeline;
 
-    StateView(long index, long logTimeMs, Journal journal, StateTx tx) {
+    StateView(long index, long logTimeMs, Journal journal, StateTx tx, Timeline timeline) {
+        this.timeline = timeline;
         this.index = index;
         this.logTimeMs = logTimeMs;
         this.journal = journal;
@@ -59,6 +62,11 @@ public final class StateView extends StateReads {
     /** Log time of that entry, milliseconds. */
     public long logTimeMs() {
         return logTimeMs;
+    }
+
+    /** When entries were written, by the wall clock. For people only, and no part of {@link #stateHash}. */
+    public Timeline timeline() {
+        return timeline;
     }
 
     /** Hash of all rows; equal states have equal hashes, however they were reached. O(1). */

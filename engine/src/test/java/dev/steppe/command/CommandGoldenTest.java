@@ -244,6 +244,7 @@ final class CommandGoldenTest {
                 new Command.PauseDeployment(9, true),
                 new Command.SetSchedulerConfig(SchedulerConfig.DEFAULT),
                 new Command.RaiseLevel(1),
+                new Command.BeginEpoch(1_798_000_000_000L, -7),
                 new Command.PutNodePool(new NodePool("gpu", "", SchedulerConfig.Algorithm.SPREAD, true)),
                 new Command.PutVolume(new Volume(
                         "default",

@@ -72,6 +72,7 @@ final class OddRowsTest {
             Command.Collect.class,
             Command.FinishDrain.class,
             Command.RaiseLevel.class,
+            Command.BeginEpoch.class,
             Command.StageJob.class,
             Command.MoveRollout.class,
             Command.ReportNodes.class,

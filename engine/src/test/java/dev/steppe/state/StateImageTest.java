@@ -31,6 +31,8 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.model.time.Epoch;
+import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -60,6 +62,9 @@ final class StateImageTest {
 
     /** Of {@link #covered()}. */
     private static final String GOLDEN_COVERED = "state-image-covered.hex";
+
+    /** The format of a state with a timeline. */
+    private static final String GOLDEN_TIMELINE = "state-image-timeline.hex";
 
     private static final int LINE_BYTES = 32;
     private static final HexFormat HEX = HexFormat.of();
@@ -110,7 +115,7 @@ final class StateImageTest {
     @Test
     void knowsEveryKindOfRecord() throws OperatingFault {
         Set<RecordKind> kinds = new TreeSet<>();
-        for (StateView view : List.of(everything(), keyValues())) {
+        for (StateView view : List.of(everything(), keyValues(), timed())) {
             byte[] bytes = ImageBytes.of(new StateImage(view));
             for (int offset : recordOffsets(bytes)) {
                 kinds.add(RecordKind.of(bytes[offset]));
@@ -206,7 +211,7 @@ final class StateImageTest {
         byte[] bytes = ImageBytes.of(new StateImage(everything()));
         bytes[RecordKind.HEAD_BYTES] = RecordKind.FORMAT_VERSION + 1;
         MalformedBytes refusal = assertThrows(MalformedBytes.class, () -> restore(new StateStore(), bytes, 50));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("format 4"), refusal::toString);
+        assertTrue(String.valueOf(refusal.getMessage()).contains("format 5"), refusal::toString);
     }
 
     @Test
@@ -245,6 +250,7 @@ final class StateImageTest {
         assertEquals(golden(GOLDEN_DRAINED), dump(drained()));
         assertEquals(golden(GOLDEN_KEY_VALUES), dump(keyValues()));
         assertEquals(golden(GOLDEN_COVERED), dump(covered()));
+        assertEquals(golden(GOLDEN_TIMELINE), dump(timed()));
     }
 
     private static String dump(StateView view) throws OperatingFault {
@@ -267,6 +273,10 @@ final class StateImageTest {
         StateStore store = restored(GOLDEN_DRAINED);
         assertEquals(drained().node("n0"), store.view().node("n0"));
         assertEquals(drained().stateHash(), store.tx().stateHash());
+        Timeline timeline = restored(GOLDEN_TIMELINE).view().timeline();
+        assertEquals(timed().timeline().epochs(), timeline.epochs());
+        assertEquals(1_000_500, timeline.writtenMs(3));
+        assertEquals(900_600, timeline.writtenMs(5));
         StateView kept = restored(GOLDEN_KEY_VALUES).view();
         assertEquals(keyValues().keyValues("", "", 9), kept.keyValues("", "", 9));
         assertEquals(4, kept.keyValuesIndex());
@@ -354,6 +364,15 @@ final class StateImageTest {
     }
 
     /** Two values; a third one was deleted by the last write. */
+    private static StateView timed() {
+        StateStore store = new StateStore();
+        store.tx().putLevel(2);
+        store.begin(new Epoch(2, 100, 1_000_000, 7));
+        store.recordTime(3, 500);
+        store.begin(new Epoch(5, 600, 900_000, -7));
+        return store.commit(5, 600);
+    }
+
     private static StateView keyValues() {
         StateStore store = new StateStore();
         store.tx().putLevel(1);

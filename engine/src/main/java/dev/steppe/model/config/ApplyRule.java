@@ -130,7 +130,12 @@ public enum ApplyRule {
     PLANS_CONCLUDE_EVALUATIONS(1),
 
     /** One entry may submit several jobs. Before, each has an entry of its own. */
-    SUBMISSIONS_SHARE_ENTRIES(1);
+    SUBMISSIONS_SHARE_ENTRIES(1),
+
+    /**
+     * Leaders begin epochs, and the state keeps the wall-clock times of its entries. Before, the command is refused.
+     */
+    KEEPS_TIMELINE(2);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 2;

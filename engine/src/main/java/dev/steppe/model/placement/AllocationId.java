@@ -5,7 +5,8 @@ import java.util.Locale;
 
 /**
  * Identity of an allocation. Derived from the term of the leader that proposed the plan, the sequence of the plan in
- * that term, and the row in the plan: every replica derives the same id, and ids are unique.
+ * that term, and the row in the plan: every replica derives the same id, and ids are unique. Each leader begins its
+ * sequence at a random number, so that ids also differ from those of a history that was lost.
  *
  * @param term term of the leader, 1 and up
  * @param sequence plan sequence (44 bits) and row (20 bits)

@@ -79,6 +79,11 @@ public record Evaluation(
         return index << 16 | place;
     }
 
+    /** The log entry that made the evaluation, or the deployment, with this id. */
+    public static long indexOf(long id) {
+        return id >>> 16;
+    }
+
     /** Why the evaluation was created ({@code engine/docs/evaluations.md#triggers}). */
     public enum Trigger {
         JOB_REGISTER,

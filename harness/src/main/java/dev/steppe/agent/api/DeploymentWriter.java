@@ -30,7 +30,7 @@ public final class DeploymentWriter {
         node.put("JobCreateIndex", row.version().jobCreateIndex());
         node.put("IsMultiregion", row.membership() != null);
         ObjectNode groups = node.putObject("TaskGroups");
-        row.groups().forEach(group -> group(groups.putObject(group.group()), group));
+        row.groups().forEach(group -> group(groups.putObject(group.group()), group, row.modifyIndex()));
         node.put("Status", row.status().text());
         node.put("StatusDescription", description(row));
         node.put("EvalPriority", current == null ? 0 : current.spec().priority());
@@ -41,14 +41,17 @@ public final class DeploymentWriter {
         return node;
     }
 
-    private void group(ObjectNode node, Deployment.GroupState group) {
+    private void group(ObjectNode node, Deployment.GroupState group, long modifyIndex) {
         node.put("AutoRevert", group.autoRevert());
         node.put("AutoPromote", group.canaries().autoPromote());
         node.put("ProgressDeadline", group.progressDeadlineMs() * Times.NANOS_PER_MILLI);
         if (group.requireProgressByMs() == 0) {
             node.put("RequireProgressBy", Times.text(0));
         } else {
-            long wallMs = rows.times().wallMs(group.requireProgressByMs());
+            // A group of a rollout without a deadline of its own has the stall time.
+            long wallMs = group.progressDeadlineMs() == 0
+                    ? rows.times().expectedMs(group.requireProgressByMs(), modifyIndex)
+                    : rows.times().deadlineMs(group.requireProgressByMs(), group.progressDeadlineMs());
             node.put("RequireProgressBy", Instant.ofEpochMilli(wallMs).toString());
         }
         node.put("Promoted", group.canaries().promoted());

@@ -1,66 +1,70 @@
 package dev.steppe.agent.api;
 
 import dev.steppe.agent.json.Times;
+import dev.steppe.model.time.Timeline;
 import dev.steppe.state.StateView;
-import java.util.Arrays;
 
 /**
- * When things happened, for people. Rows have log time, which has an origin of its own, or only the index of a log
- * entry; the API has Unix time. Remembers when each view was applied, older ones less exactly. Thread-safe.
+ * When things happened, for people. Rows have log time, or only the index of a log entry; the API has Unix time. The
+ * {@link Timeline} of the state translates both. A region below level 2 has none, and shows what this server has
+ * observed since it started. Thread-safe.
  */
 public final class EntryTimes {
-    private static final int MARKS_MAX = 1 << 14;
-    /** Log time and wall clock drift apart by less than this while both run. */
-    private static final long DRIFT_MAX_MS = 1_000;
+    private final Timeline timeline;
+    private final ObservedTimes observed;
 
-    private final long[] indexes = new long[MARKS_MAX];
-    private final long[] logTimesMs = new long[MARKS_MAX];
-    private int markCount;
-    private long wallLessLogMs = Long.MIN_VALUE;
+    /** Knows no time yet. */
+    public EntryTimes() {
+        this(Timeline.NONE, new ObservedTimes());
+    }
+
+    private EntryTimes(Timeline timeline, ObservedTimes observed) {
+        this.timeline = timeline;
+        this.observed = observed;
+    }
+
+    /** The times of a state with this timeline. */
+    EntryTimes with(Timeline newTimeline) {
+        return new EntryTimes(newTimeline, observed);
+    }
 
     /** Records a view that was applied at {@code wallMs}; views come in their order. */
-    public synchronized void applied(StateView view, long wallMs) {
-        long difference = wallMs - view.logTimeMs();
-        // A view is always seen a moment after its entry: the smallest difference is the most exact.
-        boolean isOff = wallLessLogMs == Long.MIN_VALUE || Math.abs(difference - wallLessLogMs) > DRIFT_MAX_MS;
-        wallLessLogMs = isOff ? difference : wallLessLogMs;
-        if (markCount == MARKS_MAX) {
-            thinOut();
+    public void applied(StateView view, long wallMs) {
+        if (view.timeline().current() == null) {
+            observed.applied(view, wallMs);
         }
-        indexes[markCount] = view.index();
-        logTimesMs[markCount] = view.logTimeMs();
-        markCount++;
     }
 
-    private void thinOut() {
-        for (int i = 0; i < MARKS_MAX / 2; i++) {
-            indexes[i] = indexes[2 * i + 1];
-            logTimesMs[i] = logTimesMs[2 * i + 1];
-        }
-        markCount = MARKS_MAX / 2;
+    private boolean isStored() {
+        return timeline.current() != null;
     }
 
-    /** Unix milliseconds of a log time; 0 for 0, which stands for never. */
-    public synchronized long wallMs(long logTimeMs) {
-        return logTimeMs == 0 || wallLessLogMs == Long.MIN_VALUE ? 0 : logTimeMs + wallLessLogMs;
+    /** Unix milliseconds of a log time that has passed; 0 for 0, which stands for never. */
+    public long wallMs(long logTimeMs) {
+        return logTimeMs == 0 ? 0 : isStored() ? timeline.wallMs(logTimeMs) : observed.wallMs(logTimeMs);
     }
 
-    /** Unix milliseconds at which the entry was applied, or the next one that is remembered; 0 if none is. */
-    public synchronized long appliedMs(long index) {
-        if (markCount == 0 || index == 0) {
-            return 0;
-        }
-        int at = Arrays.binarySearch(indexes, 0, markCount, index);
-        int mark = at >= 0 ? at : -at - 1;
-        return mark == markCount ? 0 : logTimesMs[mark] + wallLessLogMs;
+    /** Unix milliseconds of a log time in the future, as expected when entry {@code index} was written. */
+    long expectedMs(long logTimeMs, long index) {
+        return isStored() ? timeline.wallMs(logTimeMs, index) : observed.wallMs(logTimeMs);
+    }
+
+    /** Unix milliseconds of a deadline, as expected when it was set, {@code durationMs} before it is due. */
+    long deadlineMs(long dueLogTimeMs, long durationMs) {
+        return wallMs(Math.max(1, dueLogTimeMs - durationMs)) + durationMs;
+    }
+
+    /** Unix milliseconds at which the entry was written; 0 for 0, which stands for none. */
+    public long appliedMs(long index) {
+        return index == 0 ? 0 : isStored() ? timeline.writtenMs(index) : observed.appliedMs(index);
     }
 
     /** The same in nanoseconds. */
-    long appliedNanos(long index) {
+    public long appliedNanos(long index) {
         return appliedMs(index) * Times.NANOS_PER_MILLI;
     }
 
-    /** Unix nanoseconds of a log time. */
+    /** Unix nanoseconds of a log time that has passed. */
     long wallNanos(long logTimeMs) {
         return wallMs(logTimeMs) * Times.NANOS_PER_MILLI;
     }

@@ -65,7 +65,8 @@ public final class EvaluationWriter {
         if (row.waitUntilMs() != 0) {
             node.put(
                     "WaitUntil",
-                    Instant.ofEpochMilli(rows.times().wallMs(row.waitUntilMs())).toString());
+                    Instant.ofEpochMilli(rows.times().expectedMs(row.waitUntilMs(), row.createIndex()))
+                            .toString());
         }
         node.put("NextEval", "");
         node.put("PreviousEval", "");

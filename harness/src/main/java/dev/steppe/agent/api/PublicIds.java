@@ -1,6 +1,8 @@
 package dev.steppe.agent.api;
 
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.time.Timeline;
 import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * bits, keyed by the name of the region, therefore spreads the numbers over all digits. It needs no table, and gives
  * the same texts on every server and after every restart. An identifier of another region or of another kind of row is
  * recognized by its upper 16 bits, and belongs to nothing.
+ *
+ * <p>A region that is restored or begins anew repeats the numbers of evaluations and deployments, which come from log
+ * indexes. Their identifiers therefore also contain the salt of the {@link dev.steppe.model.time.Epoch} that made them.
  *
  * <p>A node keeps its own id if that has the form of a UUID. Any other gets one that is computed from its name; to find
  * the node again, the nodes have to be searched.
@@ -28,9 +33,21 @@ public final class PublicIds {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     private final long key;
+    private final Timeline timeline;
 
+    /** For allocations, nodes and servers; {@link RegionRows#ids} also knows evaluations and deployments. */
     public PublicIds(String region) {
-        key = hash(region, GOLDEN);
+        this(hash(region, GOLDEN), Timeline.NONE);
+    }
+
+    private PublicIds(long key, Timeline timeline) {
+        this.key = key;
+        this.timeline = timeline;
+    }
+
+    /** The identifiers of a state with this timeline. */
+    PublicIds with(Timeline newTimeline) {
+        return new PublicIds(key, newTimeline);
     }
 
     /** 128 bits: the binary form of an identifier. */
@@ -52,7 +69,7 @@ public final class PublicIds {
 
     /** The text of a server of the region. */
     public String serverText(int memberId) {
-        return text(ofNumber(SERVER, memberId));
+        return text(scramble(new Bits(SERVER << KIND_SHIFT, memberId)));
     }
 
     /** The text of a node. */
@@ -82,7 +99,11 @@ public final class PublicIds {
     }
 
     private Bits ofNumber(long kind, long id) {
-        return scramble(new Bits(kind << KIND_SHIFT, id));
+        return scramble(new Bits(upperHalf(kind, id), id));
+    }
+
+    private long upperHalf(long kind, long id) {
+        return kind << KIND_SHIFT | timeline.salt(Evaluation.indexOf(id)) >>> (Long.SIZE - KIND_SHIFT);
     }
 
     /** The allocation that {@code text} names in this region; null if it names none. */
@@ -103,7 +124,7 @@ public final class PublicIds {
 
     private long number(String text, long kind) {
         Bits plain = plain(text, kind);
-        return plain == null || plain.high() != kind << KIND_SHIFT ? 0 : plain.low();
+        return plain == null || plain.high() != upperHalf(kind, plain.low()) ? 0 : plain.low();
     }
 
     private @Nullable Bits plain(String text, long kind) {

@@ -13,6 +13,12 @@ import java.util.SortedMap;
  * @param times when entries were applied
  */
 public record RegionRows(String region, StateView view, PublicIds ids, EntryTimes times) {
+    /** Binds identifiers and times to the timeline of the view. */
+    public RegionRows {
+        ids = ids.with(view.timeline());
+        times = times.with(view.timeline());
+    }
+
     static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
     }

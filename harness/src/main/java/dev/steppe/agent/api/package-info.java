@@ -2,7 +2,7 @@
  * How does the state of a region look in the objects of the HTTP API?
  *
  * <p>Writes rows as JSON in the format of Nomad's API, and translates identifiers and times between both. Nothing here
- * has a thread or keeps state, except {@link dev.steppe.agent.api.EntryTimes}. Not here: which request gets which
+ * has a thread or keeps state, except {@link dev.steppe.agent.api.ObservedTimes}. Not here: which request gets which
  * object ({@code agent.http}), and documents that are read ({@code agent.json}).
  */
 @NullMarked
