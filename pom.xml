@@ -69,6 +69,7 @@
     <picocli.version>4.7.7</picocli.version>
     <re2j.version>1.9</re2j.version>
     <sbe.version>1.38.1</sbe.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <vertx.version>5.2.3</vertx.version>
 
     <!-- Style -->
@@ -167,6 +168,11 @@
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
         <version>${fastcsv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>

@@ -16,10 +16,11 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
     private static final PackageTable PACKAGES =
             PackageTable.under("dev.steppe").allBelow().packages("""
+                    budget           | IO |
                     text             | IO |
                     agent.json       | IO | text
                     agent.api        | IO | agent.json
-                    hcl              | IO | text
+                    hcl              | IO | budget text
                     jobfile          | IO | agent.json hcl text
                     fault            | IO |
                     check            | IO | fault
@@ -29,7 +30,7 @@ final class ArchitectureTest {
                     client.docker    | IO | client.driver
                     client.artifact  | IO |
                     client.fingerprint | IO | client.driver
-                    client.template  | IO |
+                    client.template  | IO | budget
                     client           | IO | agent.api agent.json client.driver client.artifact client.fingerprint client.template
                     agent.variable   | IO |
                     agent.log        | IO |

@@ -1,5 +1,6 @@
 package dev.steppe.hcl;
 
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Null;
 import dev.steppe.hcl.HclValue.Sequence;
@@ -13,15 +14,15 @@ final class Arguments {
     private final List<HclValue> values;
     private final List<Place> places;
     private final Place place;
-    private final Evaluator evaluator;
+    private final WorkBudget budget;
 
     /** @param places of the arguments; fewer than values if the last one was a list of the rest */
-    Arguments(String function, List<HclValue> values, List<Place> places, Place place, Evaluator evaluator) {
+    Arguments(String function, List<HclValue> values, List<Place> places, Place place, WorkBudget budget) {
         this.function = function;
         this.values = values;
         this.places = places;
         this.place = place;
-        this.evaluator = evaluator;
+        this.budget = budget;
     }
 
     int count() {
@@ -55,9 +56,9 @@ final class Arguments {
         return fault(index, "is " + Excerpt.of(value(index)) + "; it must be " + wanted);
     }
 
-    /** Announces a result of {@code partCount} characters or values, before it is made. */
-    void reserve(long partCount) throws HclFault {
-        evaluator.spend(partCount, place);
+    /** The budget of the file. */
+    WorkBudget budget() {
+        return budget;
     }
 
     String text(int index) throws HclFault {

@@ -9,10 +9,11 @@ import dev.steppe.hcl.HclValue.Text;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Functions of lists, sets and maps. */
 final class CollectionFunctions {
@@ -36,11 +37,11 @@ final class CollectionFunctions {
                 2,
                 args -> new Bool(args.items(0).stream()
                         .anyMatch(item -> ValueOrder.INSTANCE.compare(item, args.value(1)) == 0)));
-        functions.add(
-                "distinct",
-                1,
-                1,
-                args -> Sequence.of(List.copyOf(new LinkedHashSet<>(Conversion.unified(args.items(0))))));
+        functions.add("distinct", 1, 1, args -> {
+            Set<HclValue> seen = new TreeSet<>(ValueOrder.INSTANCE); // Hash codes of texts can be made to collide.
+            return Sequence.of(
+                    Conversion.unified(args.items(0)).stream().filter(seen::add).toList());
+        });
         functions.add(
                 "compact",
                 1,
@@ -151,14 +152,14 @@ final class CollectionFunctions {
             Collections.reverse(items);
             return Sequence.of(items);
         }
-        return new Text(TextFunctions.reversed(arguments.text(0)));
+        return new Text(new Characters(arguments.text(0)).reversed());
     }
 
     /** Size 0 stands for one chunk with everything. */
     private static HclValue chunks(Arguments arguments) throws HclFault {
         List<HclValue> items = Conversion.unified(arguments.items(0));
         int size = arguments.whole(1, 0, Integer.MAX_VALUE);
-        List<HclValue> chunks = new ArrayList<>();
+        List<HclValue> chunks = arguments.budget().newList();
         int step = size == 0 ? Math.max(1, items.size()) : size;
         for (int start = 0; start < items.size(); start += Math.min(step, items.size() - start)) {
             chunks.add(Sequence.of(items.subList(start, start + Math.min(step, items.size() - start))));
@@ -176,7 +177,7 @@ final class CollectionFunctions {
         if (step.signum() == 0 || leadsAway) {
             throw arguments.fault("never reaches its end with this step; change the step");
         }
-        List<HclValue> numbers = new ArrayList<>();
+        List<HclValue> numbers = arguments.budget().newList();
         for (BigDecimal next = start; (next.compareTo(end) > 0) == isDown && next.compareTo(end) != 0; ) {
             if (numbers.size() == RANGE_MAX) {
                 throw arguments.fault("makes more than " + RANGE_MAX + " numbers; make the range smaller");

@@ -3,6 +3,7 @@ package dev.steppe.hcl;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Sequence;
 import dev.steppe.hcl.HclValue.Text;
@@ -11,7 +12,6 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +20,9 @@ import java.util.TreeMap;
 
 /** Functions that write values in other formats and read them back. */
 final class EncodingFunctions {
+    /** The buffers of a reader. */
+    private static final int CSV_READER_STEPS = 1_024;
+
     private EncodingFunctions() {}
 
     static void addTo(Functions functions) {
@@ -36,18 +39,19 @@ final class EncodingFunctions {
                 args -> new Text(URLEncoder.encode(args.text(0), StandardCharsets.UTF_8)
                         .replace("*", "%2A")
                         .replace("%7E", "~")));
-        functions.add("jsonencode", 1, 1, args -> new Text(JsonWriter.text(args.value(0))));
+        functions.add("jsonencode", 1, 1, args -> new Text(JsonWriter.text(args.value(0), args.budget())));
         functions.add("jsondecode", 1, 1, args -> {
             try {
-                return JsonValues.of(args.text(0));
+                return JsonValues.of(args.text(0), args.budget());
             } catch (JsonValues.Malformed e) {
                 throw args.fault(0, "is not JSON: " + e.getMessage());
             }
         });
-        functions.add("yamlencode", 1, 1, args -> new Text(YamlWriter.text(args.value(0))));
+        functions.add("yamlencode", 1, 1, args -> new Text(YamlWriter.text(args.value(0), args.budget())));
         functions.add("yamldecode", 1, 1, args -> {
+            String yaml = args.text(0);
             try {
-                return new YamlReader(args.text(0)).value();
+                return YamlReader.value(yaml, args.budget());
             } catch (HclFault e) {
                 throw args.fault(
                         0,
@@ -77,7 +81,9 @@ final class EncodingFunctions {
 
     /** A map for each line; the first line has the keys. */
     private static HclValue rows(Arguments arguments) throws HclFault {
-        List<HclValue> rows = new ArrayList<>();
+        long commaCount = arguments.text(0).chars().filter(code -> code == ',').count();
+        arguments.budget().spend(CSV_READER_STEPS + WorkBudget.VALUE_STEPS * commaCount);
+        List<HclValue> rows = arguments.budget().newList();
         List<String> names = null;
         try (CsvReader<CsvRecord> reader = CsvReader.builder().ofCsvRecord(arguments.text(0))) {
             for (CsvRecord record : reader) {
@@ -98,7 +104,9 @@ final class EncodingFunctions {
                 for (int i = 0; i < names.size(); i++) {
                     row.put(names.get(i), new Text(record.getField(i)));
                 }
-                rows.add(Mapping.of(row));
+                Mapping map = Mapping.of(row);
+                arguments.budget().spend(map.weight());
+                rows.add(map);
             }
         } catch (CsvParseException | IOException e) {
             throw arguments.fault(0, "is not CSV; check its quotes, and that all lines have the same columns");

@@ -1,5 +1,7 @@
 package dev.steppe.hcl;
 
+import dev.steppe.budget.MeteredText;
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.Expression.Binary;
 import dev.steppe.hcl.Expression.Call;
 import dev.steppe.hcl.Expression.Conditional;
@@ -17,7 +19,6 @@ import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Null;
 import dev.steppe.hcl.HclValue.Sequence;
 import dev.steppe.hcl.HclValue.Text;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,10 +26,17 @@ import java.util.TreeMap;
 /**
  * Computes the values of the expressions of one file. A reference to a name that the scope does not define is the text
  * <code>${…}</code> as written, which clients fill in. All work for a file is bounded, as are the size and depth of
- * each value, so that a small file cannot stand for an endless one.
+ * each value, so that a small file cannot stand for an endless one. Every expression is charged to one budget: for
+ * itself, for the values that it reads, and for what it produces.
  */
 public final class Evaluator {
-    private static final long WORK_MAX = 1L << 23;
+    /** The steps that one file may take. */
+    static final long STEPS_MAX = 1L << 24;
+
+    private static final int EXPRESSION_STEPS = 4;
+    /** What it costs to drop a fault. */
+    private static final int FAULT_STEPS = 64;
+
     private static final long WEIGHT_MAX = 1L << 22;
     private static final int DEPTH_MAX = 250;
     /** Names that people write for {@code var} and {@code local}. */
@@ -36,7 +44,7 @@ public final class Evaluator {
             Map.of("vars", "var", "variable", "var", "variables", "var", "locals", "local");
 
     private final Functions functions;
-    private long work;
+    private final WorkBudget budget = new WorkBudget(STEPS_MAX);
     private int depth;
 
     /** @param functions that expressions may call */
@@ -46,14 +54,30 @@ public final class Evaluator {
 
     /** Counts work: values visited and characters written. */
     public void spend(long amount, Place place) throws HclFault {
-        work += Math.min(amount, WORK_MAX + 1);
-        if (work > WORK_MAX) {
-            throw new HclFault(place, "The file makes too much of a loop, text or list; make it smaller");
+        try {
+            budget.spend(amount);
+        } catch (WorkBudget.Exhausted exhausted) {
+            throw tooMuch(place);
         }
+    }
+
+    private static HclFault tooMuch(Place place) {
+        return new HclFault(place, "The file makes too much of a loop, text or list; make it smaller");
+    }
+
+    /** The budget of the file. {@link #evaluate} turns its exhaustion into a fault of the innermost expression. */
+    WorkBudget budget() {
+        return budget;
+    }
+
+    /** Goes on without {@code fault}, unless the budget is used up: that must not pass for a missing value. */
+    void drop(HclFault fault) throws HclFault {
+        spend(FAULT_STEPS, fault.place());
     }
 
     /** The value of {@code expression}. */
     public HclValue evaluate(Expression expression, Scope scope) throws HclFault {
+        spend(EXPRESSION_STEPS, expression.place());
         if (expression instanceof Literal literal) {
             return literal.value();
         }
@@ -67,36 +91,48 @@ public final class Evaluator {
                 throw new HclFault(expression.place(), "The value is too large; make it smaller");
             }
             return value;
+        } catch (WorkBudget.Exhausted exhausted) {
+            throw tooMuch(expression.place());
         } finally {
             depth--;
         }
     }
 
+    /** {@code value} as {@code type}. */
+    public HclValue converted(HclValue value, HclType type, Place place) throws HclFault {
+        try {
+            return type.convert(charged(value), place, budget);
+        } catch (WorkBudget.Exhausted exhausted) {
+            throw tooMuch(place);
+        }
+    }
+
     private HclValue computed(Expression expression, Scope scope) throws HclFault {
-        spend(1, expression.place());
         if (expression instanceof Name name) {
+            budget.spend(name.name().length());
             return named(name, scope);
         }
         if (expression instanceof Traversal traversal) {
+            budget.spend(traversal.text().length());
             return new Steps(this, scope).follow(traversal);
         }
         if (expression instanceof Template template) {
             return template(template, scope);
         }
         if (expression instanceof Call call) {
-            return functions.call(call, scope, this);
+            return charged(functions.call(call, scope, this));
         }
         if (expression instanceof Binary binary) {
-            return new Operation(this, scope).binary(binary);
+            return charged(new Operation(this, scope).binary(binary));
         }
         if (expression instanceof Unary unary) {
-            return new Operation(this, scope).unary(unary);
+            return charged(new Operation(this, scope).unary(unary));
         }
         if (expression instanceof Conditional conditional) {
             return conditional(conditional, scope);
         }
         if (expression instanceof Items items) {
-            List<HclValue> values = new ArrayList<>();
+            List<HclValue> values = budget.newList();
             for (Expression item : items.items()) {
                 values.add(evaluate(item, scope));
             }
@@ -110,7 +146,13 @@ public final class Evaluator {
                 : evaluate(((Group) expression).inner(), scope);
     }
 
-    private static HclValue named(Name name, Scope scope) throws HclFault {
+    /** Charges a value that was computed as a whole. */
+    HclValue charged(HclValue value) {
+        budget.spend(value.weight());
+        return value;
+    }
+
+    private HclValue named(Name name, Scope scope) throws HclFault {
         HclValue value = scope.value(name.name());
         if (value != null) {
             return value;
@@ -118,7 +160,7 @@ public final class Evaluator {
         Scope.Namespace namespace = scope.namespace(name.name());
         return namespace == null
                 ? forClients(new Traversal(name, List.of(), name.name(), name.place()), name, scope)
-                : namespace.all(name.place());
+                : charged(namespace.all(name.place()));
     }
 
     /** Whether clients fill in the value of {@code expression}. */
@@ -143,7 +185,7 @@ public final class Evaluator {
     }
 
     private HclValue template(Template template, Scope scope) throws HclFault {
-        StringBuilder text = new StringBuilder();
+        MeteredText text = budget.newText();
         for (Expression part : template.parts()) {
             HclValue value = evaluate(part, scope);
             String words = Conversion.text(value);
@@ -151,7 +193,6 @@ public final class Evaluator {
                 String advice = value instanceof Null ? "give it a value" : "write jsonencode(…) or join(\", \", …)";
                 throw new HclFault(part.place(), "A text cannot contain " + value.kind() + "; " + advice);
             }
-            spend(words.length(), part.place());
             text.append(words);
         }
         return new Text(text.toString());
@@ -174,7 +215,8 @@ public final class Evaluator {
             HclValue other = evaluate(flag ? choice.whenFalse() : choice.whenTrue(), scope);
             spend(chosen.weight() + other.weight(), choice.place());
             return Conversion.like(chosen, other);
-        } catch (HclFault unused) {
+        } catch (HclFault fault) {
+            drop(fault);
             return chosen; // Often the reason for the condition: length(list) > 0 ? list[0] : 1.
         }
     }
@@ -187,8 +229,14 @@ public final class Evaluator {
         return Mapping.of(values);
     }
 
-    /** {@code value} as the key of a map. */
-    static String key(HclValue value, Place place) throws HclFault {
+    /** {@code value} as the key of a map, charged for its entry. */
+    String key(HclValue value, Place place) throws HclFault {
+        String key = keyText(value, place);
+        spend((long) WorkBudget.VALUE_STEPS + key.length(), place);
+        return key;
+    }
+
+    static String keyText(HclValue value, Place place) throws HclFault {
         String key = Conversion.text(value);
         if (key == null) {
             throw new HclFault(place, "The key is " + value.kind() + "; it must be a text");

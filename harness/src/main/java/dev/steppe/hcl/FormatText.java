@@ -1,5 +1,6 @@
 package dev.steppe.hcl;
 
+import dev.steppe.budget.MeteredText;
 import dev.steppe.hcl.HclValue.Bool;
 import dev.steppe.hcl.HclValue.Null;
 import dev.steppe.hcl.HclValue.Num;
@@ -39,7 +40,8 @@ final class FormatText {
 
     HclValue text() throws HclFault {
         template = arguments.text(0);
-        StringBuilder text = new StringBuilder();
+        arguments.budget().spend(template.length());
+        MeteredText text = arguments.budget().newText();
         while (at < template.length()) {
             char one = template.charAt(at++);
             if (one != '%') {
@@ -48,9 +50,7 @@ final class FormatText {
                 text.append(one);
                 at++;
             } else {
-                String filled = filled(directive());
-                arguments.reserve(filled.length());
-                text.append(filled);
+                text.append(filled(directive()));
             }
         }
         if (used < values.size() - 1) {
@@ -108,6 +108,7 @@ final class FormatText {
             throw arguments.fault("has no argument for " + Excerpt.of(directive.written()) + "; add one");
         }
         HclValue value = values.get(next);
+        arguments.budget().spend(value.weight());
         used = Math.max(used, next);
         next++;
         return padded(directive, words(directive, value, next - 2));
@@ -122,7 +123,7 @@ final class FormatText {
                     throw wrong(directive, index, "a text");
                 }
                 String part = directive.precision() < 0 ? text : first(text, directive.precision());
-                yield directive.letter() == 'q' ? JsonWriter.text(new Text(part)) : part;
+                yield directive.letter() == 'q' ? JsonWriter.text(new Text(part), arguments.budget()) : part;
             }
             case 't' -> {
                 Boolean flag = Conversion.flag(value);
@@ -147,18 +148,20 @@ final class FormatText {
     }
 
     private static String first(String text, int count) {
-        List<String> characters = Characters.of(text);
-        return String.join("", characters.subList(0, Math.min(count, characters.size())));
+        Characters characters = new Characters(text);
+        return characters.part(0, Math.min(count, characters.count()));
     }
 
-    private static String anything(Directive directive, HclValue value) {
+    private String anything(Directive directive, HclValue value) {
         if (value instanceof Text text && !directive.has('#')) {
             return text.value();
         }
         if (value instanceof Num number) {
             return signed(directive, number.value(), shortest(number.value().abs(), directive.precision()));
         }
-        return value instanceof Bool || value instanceof Null ? value.kind() : JsonWriter.text(value);
+        return value instanceof Bool || value instanceof Null
+                ? value.kind()
+                : JsonWriter.text(value, arguments.budget());
     }
 
     private static String signed(Directive directive, BigDecimal number, String digits) {
@@ -220,7 +223,7 @@ final class FormatText {
     }
 
     private static String padded(Directive directive, String words) {
-        int missing = directive.width() - Characters.of(words).size();
+        int missing = directive.width() == 0 ? 0 : directive.width() - new Characters(words).count();
         if (missing <= 0) {
             return words;
         }

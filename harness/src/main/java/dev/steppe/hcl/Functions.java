@@ -31,7 +31,10 @@ public final class Functions {
         addConversions();
     }
 
-    /** A function. */
+    /**
+     * A function. Its arguments are charged before the call, and its result after it. A result that can outgrow the
+     * arguments many times is built with {@link Arguments#budget}.
+     */
     interface Function {
         HclValue apply(Arguments arguments) throws HclFault;
     }
@@ -57,7 +60,8 @@ public final class Functions {
                         "tolist", new HclType.Of("list", HclType.Simple.ANY),
                         "toset", new HclType.Of("set", HclType.Simple.ANY),
                         "tomap", new HclType.Of("map", HclType.Simple.ANY))
-                .forEach((name, type) -> add(name, 1, 1, args -> type.convert(args.value(0), args.place(0))));
+                .forEach((name, type) ->
+                        add(name, 1, 1, args -> type.convert(args.value(0), args.place(0), args.budget())));
     }
 
     /** Adds a function with {@code least} to {@code most} arguments; {@code most} -1 for any number. */
@@ -72,12 +76,7 @@ public final class Functions {
         }
         Entry entry = entries.get(call.name());
         if (entry == null) {
-            List<String> names = new ArrayList<>(entries.keySet());
-            names.addAll(SPECIAL);
-            throw new HclFault(
-                    call.place(),
-                    "There is no function " + Excerpt.of(call.name())
-                            + NearestName.advice(call.name(), names, "remove the call"));
+            throw new HclFault(call.place(), () -> unknown(call.name()));
         }
         List<HclValue> values = new ArrayList<>();
         List<Place> places = new ArrayList<>();
@@ -92,6 +91,7 @@ public final class Functions {
                         places.get(values.size()),
                         "The three dots follow " + rest.kind() + "; they must follow a list");
             }
+            evaluator.spend(list.weight(), call.place());
             values.addAll(list.items());
         }
         if (values.size() < entry.least() || (entry.most() >= 0 && values.size() > entry.most())) {
@@ -100,13 +100,17 @@ public final class Functions {
         }
         long weight = 0;
         for (HclValue value : values) {
-            weight += LOOK_UPS.contains(call.name()) ? 1 : value.weight();
+            weight += LOOK_UPS.contains(call.name()) && value.depth() > 0 ? 1 : value.weight();
         }
         evaluator.spend(weight, call.place());
-        HclValue result = entry.function()
-                .apply(new Arguments(call.name(), List.copyOf(values), places, call.place(), evaluator));
-        evaluator.spend(result.weight(), call.place());
-        return result;
+        return entry.function()
+                .apply(new Arguments(call.name(), List.copyOf(values), places, call.place(), evaluator.budget()));
+    }
+
+    private String unknown(String name) {
+        List<String> names = new ArrayList<>(entries.keySet());
+        names.addAll(SPECIAL);
+        return "There is no function " + Excerpt.of(name) + NearestName.advice(name, names, "remove the call");
     }
 
     private static String counts(Entry entry) {
@@ -128,8 +132,8 @@ public final class Functions {
         }
         if (call.name().equals("convert")) {
             HclValue value = evaluator.evaluate(arguments.get(0), scope);
-            evaluator.spend(value.weight(), call.place());
-            return HclType.of(arguments.get(1)).convert(value, arguments.get(0).place());
+            HclType type = HclType.of(arguments.get(1), evaluator.budget());
+            return evaluator.converted(value, type, arguments.get(0).place());
         }
         HclFault last = null;
         for (Expression argument : arguments) {
@@ -137,11 +141,14 @@ public final class Functions {
                 HclValue value = evaluator.evaluate(argument, scope);
                 return isTry ? value : new Bool(true);
             } catch (HclFault fault) {
+                evaluator.drop(fault);
                 last = fault;
             }
         }
         if (isTry && last != null) {
-            throw new HclFault(call.place(), "No argument of try has a value; the last says: " + last.sentence());
+            HclFault cause = last;
+            throw new HclFault(
+                    call.place(), () -> "No argument of try has a value; the last says: " + cause.sentence());
         }
         return new Bool(false);
     }

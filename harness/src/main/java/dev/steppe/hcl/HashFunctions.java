@@ -42,7 +42,7 @@ final class HashFunctions {
             byte[] salt = new byte[Bcrypt.SALT_BYTES];
             new SecureRandom().nextBytes(salt);
             int cost = args.count() == 1 ? BCRYPT_COST_DEFAULT : args.whole(1, Bcrypt.COST_MIN, BCRYPT_COST_MAX);
-            args.reserve(1L << (cost + 8));
+            args.budget().spend(1L << (cost + 9));
             return new Text(Bcrypt.hash(args.text(0), cost, salt));
         });
         functions.add("rsadecrypt", 2, 2, HashFunctions::decrypted);
@@ -84,6 +84,8 @@ final class HashFunctions {
     }
 
     private static HclValue decrypted(Arguments arguments) throws HclFault {
+        long keyLength = arguments.text(1).length();
+        arguments.budget().spend(keyLength * keyLength / 16); // The time grows faster than the key.
         try {
             Cipher cipher = Cipher.getInstance("RSA/ECB/PKCS1Padding");
             cipher.init(Cipher.DECRYPT_MODE, key(arguments.text(1)));

@@ -1,15 +1,29 @@
 package dev.steppe.hcl;
 
+import java.util.function.Supplier;
+
 /** Thrown when a text is not HCL, or an expression has no value. */
 public final class HclFault extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient Place place;
+    private final transient Supplier<String> message;
 
     /** @param sentence what is wrong and what to do, without the position */
     public HclFault(Place place, String sentence) {
-        super(sentence);
+        this(place, () -> sentence);
+    }
+
+    /** For a message that is costly to write: {@code try} and {@code can} drop most faults unread. */
+    public HclFault(Place place, Supplier<String> message) {
+        super(null, null, false, false);
         this.place = place;
+        this.message = message;
+    }
+
+    @Override
+    public String getMessage() {
+        return message.get();
     }
 
     /** Where it is wrong. */
@@ -19,6 +33,6 @@ public final class HclFault extends Exception {
 
     /** What is wrong and what to do, without the position. */
     public String sentence() {
-        return String.valueOf(getMessage());
+        return getMessage();
     }
 }

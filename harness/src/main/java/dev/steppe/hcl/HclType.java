@@ -1,5 +1,6 @@
 package dev.steppe.hcl;
 
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.Expression.Call;
 import dev.steppe.hcl.Expression.Items;
 import dev.steppe.hcl.Expression.Member;
@@ -59,6 +60,12 @@ public sealed interface HclType {
 
     /** The type that {@code expression} writes. */
     static HclType of(Expression expression) throws HclFault {
+        return of(expression, new WorkBudget(Evaluator.STEPS_MAX)); // No file is long enough to use that up.
+    }
+
+    /** The same within {@code budget}, for a type that a loop may read many times. */
+    static HclType of(Expression expression, WorkBudget budget) throws HclFault {
+        budget.spend(WorkBudget.VALUE_STEPS);
         if (expression instanceof Name name
                 && List.of("string", "number", "bool", "any").contains(name.name())) {
             return new Simple(name.name());
@@ -66,17 +73,17 @@ public sealed interface HclType {
         if (expression instanceof Call call && call.arguments().size() == 1) {
             Expression argument = call.arguments().get(0);
             if (List.of("list", "set", "map").contains(call.name())) {
-                return new Of(call.name(), of(argument));
+                return new Of(call.name(), of(argument, budget));
             }
             if (call.name().equals("tuple") && argument instanceof Items items) {
                 List<HclType> types = new ArrayList<>();
                 for (Expression item : items.items()) {
-                    types.add(of(item));
+                    types.add(of(item, budget));
                 }
                 return new Tuple(types);
             }
             if (call.name().equals("object") && argument instanceof Members members) {
-                return structure(members);
+                return structure(members, budget);
             }
         }
         throw new HclFault(
@@ -84,7 +91,7 @@ public sealed interface HclType {
                 "The type must be string, number, bool, any, list(…), set(…), map(…), object({…}) or tuple([…])");
     }
 
-    private static Structure structure(Members members) throws HclFault {
+    private static Structure structure(Members members, WorkBudget budget) throws HclFault {
         SortedMap<String, HclType> types = new TreeMap<>(ValueOrder.OF_TEXTS);
         TreeSet<String> optional = new TreeSet<>();
         for (Member member : members.members()) {
@@ -99,13 +106,20 @@ public sealed interface HclType {
                 optional.add(name);
                 type = call.arguments().get(0);
             }
-            types.put(name, of(type));
+            budget.spend(name.length());
+            types.put(name, of(type, budget));
         }
         return new Structure(types, optional);
     }
 
     /** {@code value} as this type; the fault says why it cannot be. Null is of every type. */
     default HclValue convert(HclValue value, Place place) throws HclFault {
+        return new Evaluator(Functions.withoutFiles()).converted(value, this, place);
+    }
+
+    /** The same within {@code budget}: a type with optional fields makes more than it is given. */
+    default HclValue convert(HclValue value, Place place, WorkBudget budget) throws HclFault {
+        budget.spend(WorkBudget.VALUE_STEPS);
         if (value instanceof Null) {
             return value;
         }
@@ -115,7 +129,7 @@ public sealed interface HclType {
         if (this instanceof Of of && of.collection().equals("map") && value instanceof Mapping map) {
             SortedMap<String, HclValue> members = new TreeMap<>(ValueOrder.OF_TEXTS);
             for (String key : map.members().keySet()) {
-                members.put(key, of.items().convert(map.members().get(key), place));
+                members.put(key, of.items().convert(map.members().get(key), place, budget));
             }
             return Mapping.of(members);
         }
@@ -124,7 +138,7 @@ public sealed interface HclType {
                     of.items().equals(Simple.ANY) ? Conversion.unified(list.items()) : list.items();
             List<HclValue> items = new ArrayList<>();
             for (HclValue item : unified) {
-                items.add(of.items().convert(item, place));
+                items.add(of.items().convert(item, place, budget));
             }
             return of.collection().equals("set") ? Sequence.setOf(items) : Sequence.of(items);
         }
@@ -133,26 +147,29 @@ public sealed interface HclType {
                 && list.items().size() == tuple.items().size()) {
             List<HclValue> items = new ArrayList<>();
             for (int i = 0; i < tuple.items().size(); i++) {
-                items.add(tuple.items().get(i).convert(list.items().get(i), place));
+                items.add(tuple.items().get(i).convert(list.items().get(i), place, budget));
             }
             return Sequence.of(items);
         }
         if (this instanceof Structure structure && value instanceof Mapping map) {
-            return structure(structure, map, place);
+            return structure(structure, map, place, budget);
         }
         throw mismatch(value, place);
     }
 
-    private static HclValue structure(Structure structure, Mapping map, Place place) throws HclFault {
+    private static HclValue structure(Structure structure, Mapping map, Place place, WorkBudget budget)
+            throws HclFault {
         SortedMap<String, HclValue> members = new TreeMap<>(ValueOrder.OF_TEXTS);
         for (String name : structure.members().keySet()) {
+            budget.spend((long) WorkBudget.VALUE_STEPS + name.length());
             HclValue member = map.members().get(name);
             if (member == null && !structure.optional().contains(name)) {
-                throw new HclFault(place, "The value lacks " + Excerpt.of(name) + "; its type is " + structure.text());
+                throw new HclFault(
+                        place, () -> "The value lacks " + Excerpt.of(name) + "; its type is " + structure.text());
             }
             members.put(
                     name,
-                    member == null ? new Null() : structure.members().get(name).convert(member, place));
+                    member == null ? new Null() : structure.members().get(name).convert(member, place, budget));
         }
         return Mapping.of(members);
     }
@@ -181,6 +198,6 @@ public sealed interface HclType {
     }
 
     private HclFault mismatch(HclValue value, Place place) {
-        return new HclFault(place, "The value is " + Excerpt.of(value) + "; it must be of type " + text());
+        return new HclFault(place, () -> "The value is " + Excerpt.of(value) + "; it must be of type " + text());
     }
 }

@@ -11,15 +11,18 @@ import java.util.TreeSet;
 
 /** The value of an expression. Immutable; values share their parts. */
 public sealed interface HclValue {
+    /** What a value weighs without its characters, digits and parts. */
+    int BASE_WEIGHT = 8;
+
     /** The kind of value, as worded in messages. */
     String kind();
 
     /**
-     * Number of values and characters in it, at least 1. Shared parts count each time, so this bounds the work of
-     * anything that visits the whole value.
+     * The characters and digits in it, and {@link #BASE_WEIGHT} for each value. Shared parts count each time, so this
+     * bounds the work of anything that visits the whole value.
      */
     default long weight() {
-        return 1;
+        return BASE_WEIGHT;
     }
 
     /** Levels of lists and maps. */
@@ -59,6 +62,11 @@ public sealed interface HclValue {
         public String kind() {
             return "a number";
         }
+
+        @Override
+        public long weight() {
+            return BASE_WEIGHT + value.precision() + Math.abs((long) value.scale());
+        }
     }
 
     /** A text. */
@@ -70,7 +78,7 @@ public sealed interface HclValue {
 
         @Override
         public long weight() {
-            return 1L + value.length();
+            return (long) BASE_WEIGHT + value.length();
         }
     }
 
@@ -108,7 +116,7 @@ public sealed interface HclValue {
             ordered.putAll(members);
             long weight = weightOf(ordered.values());
             for (String key : ordered.keySet()) {
-                weight += key.length();
+                weight += BASE_WEIGHT + key.length();
             }
             return new Mapping(Collections.unmodifiableSortedMap(ordered), weight, depthOf(ordered.values()));
         }
@@ -120,7 +128,7 @@ public sealed interface HclValue {
     }
 
     private static long weightOf(Iterable<? extends HclValue> items) {
-        long weight = 1;
+        long weight = BASE_WEIGHT;
         for (HclValue item : items) {
             weight = Math.min(Long.MAX_VALUE / 2, weight + item.weight());
         }

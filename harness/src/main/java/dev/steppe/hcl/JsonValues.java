@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.steppe.budget.WorkBudget;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -26,12 +27,12 @@ final class JsonValues {
         }
     }
 
-    static HclValue of(String json) throws Malformed {
+    static HclValue of(String json, WorkBudget budget) throws Malformed {
         try (JsonParser parser = FACTORY.createParser(json)) {
             if (parser.nextToken() == null) {
                 throw new Malformed("it is empty");
             }
-            HclValue value = value(parser, 1);
+            HclValue value = value(parser, 1, budget);
             if (parser.nextToken() != null) {
                 throw new Malformed("it goes on after its end");
             }
@@ -45,7 +46,8 @@ final class JsonValues {
         }
     }
 
-    private static HclValue value(JsonParser parser, int depth) throws IOException, Malformed {
+    private static HclValue value(JsonParser parser, int depth, WorkBudget budget) throws IOException, Malformed {
+        budget.spend(2L * WorkBudget.VALUE_STEPS);
         if (depth > Cursor.DEPTH_MAX) {
             throw new Malformed("it is nested deeper than " + Cursor.DEPTH_MAX + " levels");
         }
@@ -55,14 +57,14 @@ final class JsonValues {
                 while (parser.nextToken() == JsonToken.FIELD_NAME) {
                     String name = parser.currentName();
                     parser.nextToken();
-                    members.put(name, value(parser, depth + 1));
+                    members.put(name, value(parser, depth + 1, budget));
                 }
                 yield HclValue.Mapping.of(members);
             }
             case START_ARRAY -> {
                 List<HclValue> items = new ArrayList<>();
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    items.add(value(parser, depth + 1));
+                    items.add(value(parser, depth + 1, budget));
                 }
                 yield HclValue.Sequence.of(items);
             }

@@ -1,5 +1,7 @@
 package dev.steppe.hcl;
 
+import dev.steppe.budget.MeteredText;
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Num;
 import dev.steppe.hcl.HclValue.Sequence;
@@ -10,12 +12,14 @@ import java.util.Map;
 final class JsonWriter {
     private static final String HEX = "0123456789abcdef";
 
-    private final StringBuilder json = new StringBuilder();
+    private final MeteredText json;
 
-    private JsonWriter() {}
+    private JsonWriter(WorkBudget budget) {
+        json = budget.newText();
+    }
 
-    static String text(HclValue value) {
-        JsonWriter writer = new JsonWriter();
+    static String text(HclValue value, WorkBudget budget) {
+        JsonWriter writer = new JsonWriter(budget);
         writer.write(value);
         return writer.json.toString();
     }

@@ -1,5 +1,6 @@
 package dev.steppe.hcl;
 
+import dev.steppe.budget.MeteredText;
 import dev.steppe.hcl.Expression.Loop;
 import dev.steppe.hcl.Expression.Result;
 import dev.steppe.hcl.HclValue.Mapping;
@@ -7,6 +8,7 @@ import dev.steppe.hcl.HclValue.Num;
 import dev.steppe.hcl.HclValue.Sequence;
 import dev.steppe.hcl.HclValue.Text;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,8 +30,10 @@ final class LoopRun {
     /** A key and its value. Of a list the key is the index, and of a set the value itself. */
     record Entry(HclValue key, HclValue value) {}
 
-    /** What a loop over {@code collection} sees. */
-    static List<Entry> entries(HclValue collection, Place place) throws HclFault {
+    /** What a loop over {@code collection} sees; all rounds are charged. */
+    static List<Entry> entries(HclValue collection, Place place, Evaluator evaluator) throws HclFault {
+        Collection<HclValue> items = Conversion.items(collection);
+        evaluator.spend(items == null ? 0 : WORK_OF_ROUND * items.size(), place);
         List<Entry> entries = new ArrayList<>();
         if (collection instanceof Sequence list) {
             for (HclValue item : list.items()) {
@@ -47,8 +51,7 @@ final class LoopRun {
         Expression source = loop.binding().collection();
         List<HclValue> results = new ArrayList<>();
         Map<String, List<HclValue>> groups = new TreeMap<>(ValueOrder.OF_TEXTS);
-        for (Entry entry : entries(evaluator.evaluate(source, scope), source.place())) {
-            evaluator.spend(WORK_OF_ROUND, loop.place());
+        for (Entry entry : entries(evaluator.evaluate(source, scope), source.place(), evaluator)) {
             Scope inner = scope.with(
                     loop.binding().key() == null
                             ? Map.of(loop.binding().value(), entry.value())
@@ -60,7 +63,7 @@ final class LoopRun {
             if (loop.resultKey() == null) {
                 results.add(result);
             } else {
-                String key = Evaluator.key(
+                String key = evaluator.key(
                         evaluator.evaluate(loop.resultKey(), inner),
                         loop.resultKey().place());
                 List<HclValue> group = groups.computeIfAbsent(key, unused -> new ArrayList<>());
@@ -102,12 +105,10 @@ final class LoopRun {
     }
 
     /** The text of a loop in a template, whose results are texts. */
-    private HclValue joined(List<HclValue> results) throws HclFault {
-        StringBuilder text = new StringBuilder();
+    private HclValue joined(List<HclValue> results) {
+        MeteredText text = evaluator.budget().newText();
         for (HclValue result : results) {
-            String words = String.valueOf(Conversion.text(result));
-            evaluator.spend(words.length(), loop.place());
-            text.append(words);
+            text.append(String.valueOf(Conversion.text(result)));
         }
         return new Text(text.toString());
     }

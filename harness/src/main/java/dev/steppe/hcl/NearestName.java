@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /** Finds the name that a user probably meant. */
 public final class NearestName {
     private static final int MAX_CHARS = 64;
+    /** Among more names than this, none is suggested: the search would take too long. */
+    private static final int KNOWN_MAX = 500;
+
     private static final int SHORTENED_MIN_CHARS = 3;
 
     private NearestName() {}
@@ -16,11 +19,14 @@ public final class NearestName {
      * was written; null if there is none.
      */
     public static @Nullable String of(String written, Collection<String> known) {
+        if (written.length() > MAX_CHARS || known.size() > KNOWN_MAX) {
+            return null;
+        }
         String nearest = null;
         int least = Integer.MAX_VALUE;
         String word = written.toLowerCase(Locale.ROOT).replace('-', '_');
         for (String name : known) {
-            if (word.length() > MAX_CHARS || name.length() > MAX_CHARS) {
+            if (name.length() > MAX_CHARS) {
                 continue;
             }
             boolean isShortened = word.length() >= SHORTENED_MIN_CHARS && name.startsWith(word);

@@ -38,8 +38,7 @@ final class Operation {
         };
     }
 
-    private static HclValue arithmetic(Operator operator, BigDecimal left, BigDecimal right, Place place)
-            throws HclFault {
+    private HclValue arithmetic(Operator operator, BigDecimal left, BigDecimal right, Place place) throws HclFault {
         BigDecimal result = switch (operator) {
             case AT_MOST -> null;
             case AT_LEAST -> null;
@@ -66,11 +65,11 @@ final class Operation {
                 });
     }
 
-    private static BigDecimal quotient(Operator operator, BigDecimal left, BigDecimal right, Place place)
-            throws HclFault {
+    private BigDecimal quotient(Operator operator, BigDecimal left, BigDecimal right, Place place) throws HclFault {
         if (right.signum() == 0) {
             throw new HclFault(place, "The divisor is 0; use another number");
         }
+        evaluator.spend(PRECISION.getPrecision(), place); // Even a short result is computed to every digit.
         return operator == Operator.DIVIDE ? left.divide(right, PRECISION) : left.remainder(right);
     }
 
@@ -99,7 +98,7 @@ final class Operation {
 
     private BigDecimal number(Expression operand) throws HclFault {
         HclValue value = evaluator.evaluate(operand, scope);
-        BigDecimal number = Conversion.number(value);
+        BigDecimal number = Conversion.number(evaluator.charged(value));
         if (number == null) {
             throw new HclFault(operand.place(), "The operand is " + Excerpt.of(value) + "; it must be a number");
         }

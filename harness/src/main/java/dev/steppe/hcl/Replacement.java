@@ -1,6 +1,7 @@
 package dev.steppe.hcl;
 
 import com.google.re2j.Matcher;
+import dev.steppe.budget.MeteredText;
 
 /** What replaces a match: text in which {@code $1}, <code>${1}</code> and <code>${name}</code> are groups. */
 final class Replacement {
@@ -11,7 +12,7 @@ final class Replacement {
     }
 
     /** A group that the pattern does not have is empty. */
-    void appendTo(StringBuilder result, Matcher match) {
+    void appendTo(MeteredText result, Matcher match) {
         int at = 0;
         while (at < template.length()) {
             char next = template.charAt(at++);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record ScopedBlock(Block block, Scope scope) {
     private static final Set<String> KNOWN = Set.of("for_each", "iterator", "labels");
     private static final long WORK_OF_BLOCK = 1_000;
+    private static final int WORK_OF_PART = 100;
 
     /** The blocks of {@code body}; a {@code dynamic} block stands for one block for each item of its list. */
     public static List<ScopedBlock> in(HclBody body, Scope scope, Evaluator evaluator) throws HclFault {
@@ -22,10 +23,24 @@ public record ScopedBlock(Block block, Scope scope) {
             if (block.type().equals("dynamic") && block.labels().size() == 1) {
                 blocks.addAll(expanded(block, scope, evaluator));
             } else {
-                blocks.add(new ScopedBlock(block, scope));
+                blocks.add(charged(block, scope, evaluator));
             }
         }
         return blocks;
+    }
+
+    /** A block inside a dynamic block is read many times, so its parts are charged even if they compute nothing. */
+    private static ScopedBlock charged(Block block, Scope scope, Evaluator evaluator) throws HclFault {
+        long steps = (long) WORK_OF_PART * (1 + block.body().blocks().size())
+                + block.type().length();
+        for (Label label : block.labels()) {
+            steps += WORK_OF_PART + label.text().length();
+        }
+        for (String name : block.body().attributes().keySet()) {
+            steps += WORK_OF_PART + name.length();
+        }
+        evaluator.spend(steps, block.place());
+        return new ScopedBlock(block, scope);
     }
 
     private static List<ScopedBlock> expanded(Block dynamic, Scope scope, Evaluator evaluator) throws HclFault {
@@ -51,12 +66,12 @@ public record ScopedBlock(Block block, Scope scope) {
         }
         List<ScopedBlock> blocks = new ArrayList<>();
         for (Entry entry : LoopRun.entries(
-                evaluator.evaluate(list.value(), scope), list.value().place())) {
+                evaluator.evaluate(list.value(), scope), list.value().place(), evaluator)) {
             evaluator.spend(WORK_OF_BLOCK, dynamic.place());
             Map<String, HclValue> item = new TreeMap<>(Map.of("key", entry.key(), "value", entry.value()));
             Scope inner = scope.with(Map.of(name, HclValue.Mapping.of(item)));
             List<Label> labels = labels(attributes.get("labels"), inner, evaluator);
-            blocks.add(new ScopedBlock(new Block(type, labels, contents.get(0).body(), dynamic.place()), inner));
+            blocks.add(charged(new Block(type, labels, contents.get(0).body(), dynamic.place()), inner, evaluator));
         }
         return blocks;
     }
@@ -73,7 +88,7 @@ public record ScopedBlock(Block block, Scope scope) {
             throw new HclFault(place, "The labels are " + value.kind() + "; they must be a list of texts");
         }
         for (HclValue item : list.items()) {
-            texts.add(new Label(Evaluator.key(item, place), place));
+            texts.add(new Label(evaluator.key(item, place), place));
         }
         return texts;
     }

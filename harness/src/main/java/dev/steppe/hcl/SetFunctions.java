@@ -52,11 +52,11 @@ final class SetFunctions {
         List<List<HclValue>> combinations = List.of(List.of());
         for (int i = 0; i < arguments.count(); i++) {
             List<HclValue> items = arguments.items(i);
-            arguments.reserve((long) combinations.size() * items.size() * (i + 1L));
-            List<List<HclValue>> longer = new ArrayList<>();
+            List<List<HclValue>> longer = arguments.budget().newList();
             for (List<HclValue> combination : combinations) {
                 for (HclValue item : items) {
-                    List<HclValue> next = new ArrayList<>(combination);
+                    List<HclValue> next = arguments.budget().newList();
+                    next.addAll(combination);
                     next.add(item);
                     longer.add(next);
                 }

@@ -8,7 +8,6 @@ import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Null;
 import dev.steppe.hcl.HclValue.Sequence;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Follows attributes and indexes into a value. */
@@ -37,13 +36,13 @@ final class Steps {
             if (first instanceof Step.Attribute attribute) {
                 name = attribute.name();
             } else if (first instanceof Step.Index index) {
-                name = Evaluator.key(evaluator.evaluate(index.key(), scope), index.place());
+                name = evaluator.key(evaluator.evaluate(index.key(), scope), index.place());
             }
             if (name != null) {
                 return follow(namespace.member(name, first.place()), steps.subList(1, steps.size()));
             }
         }
-        return follow(namespace.all(root.place()), steps);
+        return follow(evaluator.charged(namespace.all(root.place())), steps);
     }
 
     /** What clients fill in is passed on as written, so nothing of it can be computed here. */
@@ -62,16 +61,17 @@ final class Steps {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             if (step instanceof Step.Splat splat) {
-                List<HclValue> items = new ArrayList<>();
+                List<HclValue> items = evaluator.budget().newList();
                 for (HclValue item : splatted(value)) {
-                    evaluator.spend(1, splat.place());
                     items.add(follow(item, splat.steps()));
                 }
                 value = Sequence.of(items);
             } else if (step instanceof Step.Attribute attribute) {
+                evaluator.spend(attribute.name().length(), attribute.place());
                 value = member(value, attribute.name(), attribute.place());
             } else if (step instanceof Step.Index index) {
-                value = item(value, evaluator.evaluate(index.key(), scope), index.place());
+                HclValue key = evaluator.charged(evaluator.evaluate(index.key(), scope));
+                value = item(value, key, index.place());
             }
         }
         return value;
@@ -94,7 +94,7 @@ final class Steps {
         if (member == null) {
             throw new HclFault(
                     place,
-                    "The map has no member " + Excerpt.of(name)
+                    () -> "The map has no member " + Excerpt.of(name)
                             + NearestName.advice(
                                     name, map.members().keySet(), "add it, or write lookup(map, key, default)"));
         }
@@ -104,7 +104,7 @@ final class Steps {
     /** Item {@code key} of a list, or the member of a map. */
     static HclValue item(HclValue value, HclValue key, Place place) throws HclFault {
         if (!(value instanceof Sequence list) || list.isSet()) {
-            return member(value, Evaluator.key(key, place), place);
+            return member(value, Evaluator.keyText(key, place), place);
         }
         BigDecimal number = Conversion.number(key);
         if (number == null

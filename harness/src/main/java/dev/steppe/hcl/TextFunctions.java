@@ -1,13 +1,14 @@
 package dev.steppe.hcl;
 
 import com.google.re2j.Matcher;
-import com.google.re2j.Pattern;
+import dev.steppe.budget.MeteredPattern;
+import dev.steppe.budget.MeteredText;
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.HclValue.Num;
 import dev.steppe.hcl.HclValue.Sequence;
 import dev.steppe.hcl.HclValue.Text;
 import dev.steppe.model.condition.PatternRules;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 
@@ -29,10 +30,13 @@ final class TextFunctions {
         functions.add("regex_replace", 3, 3, TextFunctions::patternReplaced);
         functions.add("replace", 3, 3, TextFunctions::replaced);
         functions.add("split", 2, 2, TextFunctions::split);
-        functions.add("strlen", 1, 1, args -> Num.of(Characters.of(args.text(0)).size()));
-        functions.add("strrev", 1, 1, args -> new Text(reversed(args.text(0))));
+        functions.add("strlen", 1, 1, args -> Num.of(new Characters(args.text(0)).count()));
+        functions.add("strrev", 1, 1, args -> new Text(new Characters(args.text(0)).reversed()));
         functions.add("substr", 3, 3, TextFunctions::part);
-        functions.add("trim", 2, 2, args -> new Text(trimmed(args.text(0), args.text(1))));
+        functions.add("trim", 2, 2, args -> {
+            args.budget().spendOnSearch(args.text(0), args.text(1));
+            return new Text(trimmed(args.text(0), args.text(1)));
+        });
         functions.add("trimspace", 1, 1, args -> new Text(args.text(0).strip()));
         functions.add("trimprefix", 2, 2, args -> {
             String text = args.text(0);
@@ -52,12 +56,6 @@ final class TextFunctions {
             end--;
         }
         return text.substring(0, end);
-    }
-
-    static String reversed(String text) {
-        List<String> characters = Characters.of(text);
-        Collections.reverse(characters);
-        return String.join("", characters);
     }
 
     /** With other letters, each of which stands for one. */
@@ -104,9 +102,9 @@ final class TextFunctions {
                 length = own;
             }
         }
-        List<HclValue> texts = new ArrayList<>();
+        List<HclValue> texts = arguments.budget().newList();
         for (int item = 0; item < Math.abs(length); item++) {
-            List<HclValue> values = new ArrayList<>();
+            List<HclValue> values = arguments.budget().newList();
             for (HclValue value : arguments.values()) {
                 values.add(value instanceof Sequence list ? list.items().get(item) : value);
             }
@@ -117,9 +115,7 @@ final class TextFunctions {
 
     private static HclValue indented(Arguments arguments) throws HclFault {
         int blanks = arguments.whole(0, 0, INDENTATION_MAX);
-        String text = arguments.text(1);
-        arguments.reserve(text.chars().filter(one -> one == '\n').count() * blanks);
-        return new Text(text.replace("\n", "\n" + " ".repeat(blanks)));
+        return new Text(arguments.budget().replace(arguments.text(1), "\n", "\n" + " ".repeat(blanks)));
     }
 
     private static HclValue joined(Arguments arguments) throws HclFault {
@@ -128,65 +124,52 @@ final class TextFunctions {
         for (int i = 1; i < arguments.count(); i++) {
             texts.addAll(arguments.texts(i, false));
         }
-        arguments.reserve((long) separator.length() * texts.size());
-        return new Text(String.join(separator, texts));
+        return new Text(arguments.budget().join(separator, texts));
     }
 
     private static HclValue replaced(Arguments arguments) throws HclFault {
-        String text = arguments.text(0);
-        String old = arguments.text(1);
-        long count = old.isEmpty() ? text.length() + 1L : 0;
-        for (int i = old.isEmpty() ? -1 : text.indexOf(old); i >= 0; i = text.indexOf(old, i + old.length())) {
-            count++;
-        }
-        arguments.reserve(count * arguments.text(2).length());
-        return new Text(text.replace(old, arguments.text(2)));
+        return new Text(arguments.budget().replace(arguments.text(0), arguments.text(1), arguments.text(2)));
     }
 
     private static HclValue patternReplaced(Arguments arguments) throws HclFault {
         String text = arguments.text(0);
-        Pattern pattern = PatternRules.compiled(arguments.text(1));
+        MeteredPattern pattern = MeteredPattern.of(arguments.text(1), arguments.budget());
         if (pattern == null) {
             throw arguments.fault(1, PatternRules.breach(arguments.text(1)));
         }
-        Replacement replacement = new Replacement(arguments.text(2));
-        StringBuilder result = new StringBuilder();
+        String template = arguments.text(2);
+        Replacement replacement = new Replacement(template);
+        MeteredText result = arguments.budget().newText();
         Matcher matcher = pattern.matcher(text);
         int end = 0;
         while (matcher.find()) {
+            arguments.budget().spend((long) WorkBudget.VALUE_STEPS + template.length());
             result.append(text.substring(end, matcher.start()));
-            int before = result.length();
             replacement.appendTo(result, matcher);
-            arguments.reserve(result.length() - before);
             end = matcher.end();
         }
-        return new Text(result.append(text, end, text.length()).toString());
+        return new Text(result.append(text.substring(end)).toString());
     }
 
     private static HclValue split(Arguments arguments) throws HclFault {
         String separator = arguments.text(0);
         String text = arguments.text(1);
-        if (separator.isEmpty()) {
-            return Sequence.ofTexts(Characters.of(text));
+        if (!separator.isEmpty()) {
+            return Sequence.ofTexts(arguments.budget().split(text, separator));
         }
-        List<String> parts = new ArrayList<>();
-        int start = 0;
-        for (int end = text.indexOf(separator); end >= 0; end = text.indexOf(separator, start)) {
-            parts.add(text.substring(start, end));
-            start = end + separator.length();
-        }
-        parts.add(text.substring(start));
-        return Sequence.ofTexts(parts);
+        List<String> characters = arguments.budget().newList();
+        new Characters(text).forEach(characters::add);
+        return Sequence.ofTexts(characters);
     }
 
     /** A negative offset counts from the end, and a negative length means up to the end. */
     private static HclValue part(Arguments arguments) throws HclFault {
-        List<String> characters = Characters.of(arguments.text(0));
+        Characters characters = new Characters(arguments.text(0));
         int offset = arguments.whole(1, Integer.MIN_VALUE, Integer.MAX_VALUE);
         int length = arguments.whole(2, Integer.MIN_VALUE, Integer.MAX_VALUE);
-        int size = characters.size();
+        int size = characters.count();
         long start = offset < 0 ? Math.max(0L, (long) size + offset) : Math.min(offset, size);
         long end = length < 0 ? size : Math.min(size, start + length);
-        return new Text(String.join("", characters.subList((int) start, (int) end)));
+        return new Text(characters.part((int) start, (int) end));
     }
 }

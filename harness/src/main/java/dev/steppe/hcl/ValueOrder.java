@@ -42,24 +42,22 @@ final class ValueOrder implements Comparator<HclValue> {
             return Boolean.compare(a.value(), b.value());
         }
         if (left instanceof Sequence a && right instanceof Sequence b) {
-            return compareAll(a.items(), b.items());
+            return compareAll(a.items(), b.items(), this);
         }
         if (left instanceof Mapping a && right instanceof Mapping b) {
-            int keys = compareAll(
-                    a.members().keySet().stream().map(Text::new).toList(),
-                    b.members().keySet().stream().map(Text::new).toList());
+            int keys = compareAll(a.members().keySet(), b.members().keySet(), OF_TEXTS);
             return keys != 0
                     ? keys
-                    : compareAll(a.members().values(), b.members().values());
+                    : compareAll(a.members().values(), b.members().values(), this);
         }
         return Integer.compare(rank(left), rank(right));
     }
 
-    private int compareAll(Iterable<? extends HclValue> left, Iterable<? extends HclValue> right) {
-        Iterator<? extends HclValue> a = left.iterator();
-        Iterator<? extends HclValue> b = right.iterator();
+    private static <T> int compareAll(Iterable<T> left, Iterable<T> right, Comparator<T> comparator) {
+        Iterator<T> a = left.iterator();
+        Iterator<T> b = right.iterator();
         while (a.hasNext() && b.hasNext()) {
-            int order = compare(a.next(), b.next());
+            int order = comparator.compare(a.next(), b.next());
             if (order != 0) {
                 return order;
             }

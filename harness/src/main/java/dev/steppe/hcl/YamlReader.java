@@ -1,247 +1,162 @@
 package dev.steppe.hcl;
 
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Null;
 import dev.steppe.hcl.HclValue.Sequence;
-import dev.steppe.hcl.HclValue.Text;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.NodeEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Reads one YAML document: block and flow collections, all styles of texts, anchors and merge keys. Keys that are
- * collections, and tags other than those of the core schema, are refused.
+ * Makes a value of one YAML document, from the events of SnakeYAML Engine. An alias shares the value of its anchor and
+ * is charged its whole weight, so a short document cannot stand for a huge value.
  */
 final class YamlReader {
-    private static final List<String> TAGS = List.of("!!str", "!!int", "!!float", "!!bool", "!!null", "!!map", "!!seq");
+    /** The scanner makes several objects for each token, and for each line. */
+    private static final int STEPS_PER_CHAR = 4;
 
-    private final List<String> lines;
+    private final Iterator<Event> events;
+    private final WorkBudget budget;
     private final Map<String, HclValue> anchors = new HashMap<>();
-    private int line;
-    private int depth;
 
-    YamlReader(String text) {
-        lines = text.lines().toList();
+    private YamlReader(Iterator<Event> events, WorkBudget budget) {
+        this.events = events;
+        this.budget = budget;
     }
 
-    /** The value of the document; the fault's line is one of the YAML. */
-    HclValue value() throws HclFault {
-        skipEmpty();
-        while (line < lines.size() && lines.get(line).startsWith("%")) {
-            line++;
-            skipEmpty();
+    /** The value of the document; the place of a fault is one of the YAML. */
+    static HclValue value(String yaml, WorkBudget budget) throws HclFault {
+        budget.spend((long) STEPS_PER_CHAR * yaml.length());
+        LoadSettings settings = LoadSettings.builder()
+                .setBufferSize(yaml.length() + 1) // A long scalar is copied for each buffer that it spans.
+                .setCodePointLimit(Integer.MAX_VALUE)
+                .build();
+        try {
+            return new YamlReader(new Parse(settings).parseString(yaml).iterator(), budget).document();
+        } catch (MarkedYamlEngineException e) {
+            throw new HclFault(place(e.getProblemMark()), Excerpt.of(e.getProblem()));
+        } catch (YamlEngineException | IllegalArgumentException e) {
+            throw new HclFault(Place.START, Excerpt.of(String.valueOf(e.getMessage())));
         }
-        int column = 0;
-        if (line < lines.size() && lines.get(line).startsWith("---")) {
-            column = blanksEnd(lines.get(line), 3);
-            if (isEnd(column)) {
-                line++;
-                column = 0;
-                skipEmpty();
-            }
+    }
+
+    private static Place place(Optional<Mark> mark) {
+        return mark.map(at -> new Place(at.getLine() + 1, at.getColumn() + 1)).orElse(Place.START);
+    }
+
+    private static HclFault fault(Event event, String message) {
+        return new HclFault(place(event.getStartMark()), message);
+    }
+
+    private HclValue document() throws HclFault {
+        events.next(); // The start of the stream.
+        if (events.next().getEventId() != Event.ID.DocumentStart) {
+            throw new HclFault(Place.START, "it is empty");
         }
-        if (line == lines.size()) {
-            throw fault(0, "it is empty");
-        }
-        HclValue value = block(column > 0 ? column : indentation(), -1);
-        skipEmpty();
-        if (line < lines.size() && !lines.get(line).startsWith("...")) {
-            throw fault(0, "something follows the end of the value; indent it, or remove it");
+        HclValue value = node(events.next(), 1);
+        events.next(); // The end of the document.
+        Event next = events.next();
+        if (next.getEventId() != Event.ID.StreamEnd) {
+            throw fault(next, "it has a second document; keep one");
         }
         return value;
     }
 
-    private HclFault fault(int column, String sentence) {
-        return new HclFault(new Place(line + 1, column + 1), sentence);
-    }
-
-    /** Moves to the next line with content. */
-    private void skipEmpty() {
-        while (line < lines.size() && isEnd(indentation())) {
-            line++;
+    private HclValue node(Event event, int depth) throws HclFault {
+        budget.spend(WorkBudget.VALUE_STEPS);
+        if (event instanceof AliasEvent alias) {
+            return aliased(alias);
         }
-    }
-
-    private int indentation() {
-        return blanksEnd(lines.get(line), 0);
-    }
-
-    private static int blanksEnd(String text, int start) {
-        int at = start;
-        while (at < text.length() && (text.charAt(at) == ' ' || text.charAt(at) == '\t')) {
-            at++;
-        }
-        return at;
-    }
-
-    /** Whether the current line has no content from {@code column} on. */
-    private boolean isEnd(int column) {
-        String text = lines.get(line);
-        return column >= text.length() || text.charAt(column) == '#';
-    }
-
-    private boolean isItem(int column) {
-        String text = lines.get(line);
-        return text.startsWith("-", column) && (column + 1 == text.length() || text.charAt(column + 1) == ' ');
-    }
-
-    /** The node at {@code column} of the current line, below a parent that is indented by {@code parent}. */
-    private HclValue block(int column, int parent) throws HclFault {
-        if (++depth > Cursor.DEPTH_MAX) {
-            throw fault(column, "it is nested deeper than " + Cursor.DEPTH_MAX + " levels");
-        }
-        HclValue value;
-        if (isItem(column)) {
-            value = items(column);
-        } else {
-            value = YamlScalar.keyEnd(lines.get(line), column) >= 0 ? members(column) : inline(column, parent);
-        }
-        depth--;
+        Optional<String> anchor = ((NodeEvent) event).getAnchor().map(Object::toString);
+        anchor.ifPresent(anchors::remove); // Inside its own node, the name does not mean an earlier one.
+        HclValue value = event instanceof ScalarEvent scalar
+                ? YamlScalar.of(scalar, place(event.getStartMark()))
+                : collection((CollectionStartEvent) event, depth);
+        anchor.ifPresent(name -> anchors.put(name, value));
         return value;
     }
 
-    private HclValue items(int column) throws HclFault {
-        List<HclValue> items = new ArrayList<>();
-        while (line < lines.size() && indentationOf(items.isEmpty(), column) == column && isItem(column)) {
-            items.add(after(column + 1, column, false));
-            skipEmpty();
+    private HclValue aliased(AliasEvent alias) throws HclFault {
+        String name = alias.getAlias().getValue();
+        HclValue value = anchors.get(name);
+        if (value == null) {
+            throw fault(alias, "no anchor &" + Excerpt.of(name) + " is complete before its alias");
+        }
+        if (value.depth() >= Cursor.DEPTH_MAX) {
+            throw tooDeep(alias);
+        }
+        budget.spend(value.weight());
+        return value;
+    }
+
+    private static HclFault tooDeep(Event event) {
+        return fault(event, "it is nested deeper than " + Cursor.DEPTH_MAX + " levels");
+    }
+
+    private HclValue collection(CollectionStartEvent start, int depth) throws HclFault {
+        if (depth > Cursor.DEPTH_MAX) {
+            throw tooDeep(start);
+        }
+        boolean isMapping = start.getEventId() == Event.ID.MappingStart;
+        String ownTag = (isMapping ? Tag.MAP : Tag.SEQ).getValue();
+        String tag = start.getTag().orElse(ownTag);
+        if (!tag.equals(ownTag) && !tag.equals("!")) {
+            throw fault(start, YamlScalar.unfitTag(tag));
+        }
+        return isMapping ? mapping(depth) : sequence(depth);
+    }
+
+    private HclValue sequence(int depth) throws HclFault {
+        List<HclValue> items = budget.newList();
+        for (Event event = events.next(); event.getEventId() != Event.ID.SequenceEnd; event = events.next()) {
+            items.add(node(event, depth + 1));
         }
         return Sequence.of(items);
     }
 
-    /** The first item or member may follow something else on its line. */
-    private int indentationOf(boolean isFirst, int column) {
-        return isFirst ? column : indentation();
-    }
-
-    private HclValue members(int column) throws HclFault {
+    /** The keys of a mapping win over merged ones, and those merged first over those merged later. */
+    private HclValue mapping(int depth) throws HclFault {
         Map<String, HclValue> members = new TreeMap<>(ValueOrder.OF_TEXTS);
-        Map<String, HclValue> merged = new TreeMap<>(ValueOrder.OF_TEXTS);
-        boolean isFirst = true;
-        while (line < lines.size() && indentationOf(isFirst, column) == column && !isItem(column)) {
-            isFirst = false;
-            String text = lines.get(line);
-            int end = YamlScalar.keyEnd(text, column);
-            if (end < 0) {
-                throw fault(column, "a key with a colon and a blank must stand here");
+        for (Event event = events.next(); event.getEventId() != Event.ID.MappingEnd; event = events.next()) {
+            HclValue key = node(event, depth + 1);
+            HclValue value = node(events.next(), depth + 1);
+            if (event instanceof ScalarEvent scalar
+                    && scalar.isPlain()
+                    && scalar.getValue().equals("<<")) {
+                merge(value, members, event);
+                continue;
             }
-            HclValue key = YamlScalar.of(text.substring(column, end).strip());
-            HclValue value = after(end + 1, column, true);
-            if (key.equals(new Text("<<")) && value instanceof Mapping others) {
-                merged.putAll(others.members());
-            } else {
-                members.put(key instanceof Null ? "null" : String.valueOf(Conversion.text(key)), value);
+            String name = key instanceof Null ? "null" : Conversion.text(key);
+            if (name == null) {
+                throw fault(event, "a key is " + key.kind() + "; it must be a text");
             }
-            skipEmpty();
+            members.put(name, value);
         }
-        merged.putAll(members);
-        return Mapping.of(merged);
+        return Mapping.of(members);
     }
 
-    /** What follows the dash of an item or the colon of a key, on its line or on the next ones. */
-    private HclValue after(int start, int parent, boolean isMember) throws HclFault {
-        String text = lines.get(line);
-        int column = blanksEnd(text, start);
-        if (!isEnd(column)) {
-            return isMember ? inline(column, parent) : block(column, parent);
-        }
-        line++;
-        skipEmpty();
-        if (line < lines.size()
-                && (indentation() > parent || (isMember && indentation() == parent && isItem(parent)))) {
-            return block(indentation(), parent);
-        }
-        return new Null();
-    }
-
-    /** A value that begins on the current line and is no block collection. */
-    private HclValue inline(int column, int parent) throws HclFault {
-        String text = lines.get(line);
-        char first = text.charAt(column);
-        if (first == '&' || first == '!') {
-            int end = column;
-            while (end < text.length() && text.charAt(end) != ' ') {
-                end++;
+    private void merge(HclValue value, Map<String, HclValue> members, Event key) throws HclFault {
+        for (HclValue source : value instanceof Sequence list ? list.items() : List.of(value)) {
+            if (!(source instanceof Mapping map)) {
+                throw fault(key, "<< merges " + source.kind() + "; it must be a map or a list of maps");
             }
-            String word = text.substring(column, end);
-            if (first == '!' && !TAGS.contains(word)) {
-                throw fault(column, "the tag " + Excerpt.of(word) + " is unknown; remove it");
-            }
-            HclValue value = after(end, parent, !isCollectionBehind(end));
-            if (first == '&') {
-                anchors.put(word.substring(1), value);
-            }
-            return word.equals("!!str") ? new Text(String.valueOf(Conversion.text(value))) : value;
+            budget.spend((long) WorkBudget.VALUE_STEPS * map.members().size());
+            map.members().forEach(members::putIfAbsent);
         }
-        if (first == '|' || first == '>') {
-            return lines(text.substring(column), parent);
-        }
-        StringBuilder flow = new StringBuilder(text.substring(column));
-        int start = line;
-        line++;
-        boolean isQuoted = "\"'[{".indexOf(first) >= 0;
-        while (line < lines.size() && (isQuoted ? !YamlFlow.isComplete(flow) : goesOn(parent))) {
-            String next = lines.get(line).strip();
-            boolean wasEmpty = flow.charAt(flow.length() - 1) == '\n';
-            flow.append(next.isEmpty() ? "\n" : wasEmpty ? next : " " + next);
-            line++;
-        }
-        int end = line;
-        line = start;
-        HclValue value = new YamlFlow(flow.toString().strip(), anchors, this::fault).value();
-        line = end;
-        return value;
-    }
-
-    private boolean isCollectionBehind(int column) {
-        int next = blanksEnd(lines.get(line), column);
-        return !isEnd(next) && (isItem(next) || YamlScalar.keyEnd(lines.get(line), next) >= 0);
-    }
-
-    /** Whether the current line continues a plain text. */
-    private boolean goesOn(int parent) {
-        String text = lines.get(line);
-        return text.isBlank()
-                || (indentation() > parent && !isEnd(indentation()) && YamlScalar.keyEnd(text, indentation()) < 0);
-    }
-
-    /** A text in lines, as {@code |} keeps them and {@code >} joins them. */
-    private HclValue lines(String header, int parent) throws HclFault {
-        boolean isFolded = header.charAt(0) == '>';
-        line++;
-        int indentation = -1;
-        List<String> content = new ArrayList<>();
-        while (line < lines.size()) {
-            String text = lines.get(line);
-            if (!text.isBlank() && indentation < 0) {
-                indentation = Math.max(indentation(), parent + 1);
-            }
-            if (!text.isBlank() && indentation() < indentation) {
-                break;
-            }
-            content.add(text.isBlank() ? "" : text.substring(indentation));
-            line++;
-        }
-        int count = content.size();
-        while (count > 0 && content.get(count - 1).isEmpty()) {
-            count--;
-        }
-        List<String> kept = content.subList(0, count);
-        String text = isFolded ? folded(kept) : String.join("\n", kept);
-        String end = header.contains("-") || count == 0 ? "" : "\n";
-        return new Text(text + (header.contains("+") ? "\n".repeat(content.size() - count + 1) : end));
-    }
-
-    private static String folded(List<String> lines) {
-        StringBuilder text = new StringBuilder();
-        boolean joins = false;
-        for (String next : lines) {
-            boolean isPlain = !next.isEmpty() && next.charAt(0) != ' ';
-            text.append(next.isEmpty() ? "\n" : joins && isPlain ? " " + next : next);
-            joins = isPlain;
-        }
-        return text.toString();
     }
 }

@@ -1,18 +1,23 @@
 package dev.steppe.hcl;
 
+import dev.steppe.budget.MeteredText;
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Sequence;
 import dev.steppe.hcl.HclValue.Text;
+import java.util.HexFormat;
 import java.util.Map;
 
 /** Writes values as YAML in block style, with texts in quotes so that no reader takes them for something else. */
 final class YamlWriter {
-    private final StringBuilder yaml = new StringBuilder();
+    private final MeteredText yaml;
 
-    private YamlWriter() {}
+    private YamlWriter(WorkBudget budget) {
+        yaml = budget.newText();
+    }
 
-    static String text(HclValue value) {
-        YamlWriter writer = new YamlWriter();
+    static String text(HclValue value, WorkBudget budget) {
+        YamlWriter writer = new YamlWriter(budget);
         writer.write(value, 0);
         boolean isPlain = !(value instanceof Text || value instanceof Sequence || value instanceof Mapping);
         return writer.yaml.append(isPlain ? "...\n" : "").toString();
@@ -71,7 +76,7 @@ final class YamlWriter {
         } else if (value instanceof Mapping) {
             yaml.append("{}");
         } else {
-            yaml.append(JsonWriter.text(value));
+            yaml.append(value instanceof HclValue.Num number ? Conversion.digits(number) : value.kind());
         }
     }
 
@@ -86,7 +91,7 @@ final class YamlWriter {
 
     private void lines(String text, int indentation) {
         yaml.append(text.endsWith("\n") ? "|" : "|-");
-        for (String line : text.lines().toList()) {
+        for (String line : (Iterable<String>) text.lines()::iterator) {
             yaml.append('\n');
             indent(line.isEmpty() ? 0 : indentation);
             yaml.append(line);
@@ -104,7 +109,7 @@ final class YamlWriter {
                 case '\t' -> yaml.append("\\t");
                 default -> {
                     if (Character.isISOControl(one)) {
-                        yaml.append(String.format("\\x%02X", (int) one));
+                        yaml.append("\\x").append(HexFormat.of().withUpperCase().toHexDigits((byte) one));
                     } else {
                         yaml.append(one);
                     }

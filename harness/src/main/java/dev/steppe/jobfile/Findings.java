@@ -4,8 +4,11 @@ import dev.steppe.hcl.HclFault;
 import dev.steppe.hcl.HclProblem;
 import dev.steppe.hcl.Place;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** The problems found in one job file and its files of variables. */
 final class Findings {
@@ -13,9 +16,15 @@ final class Findings {
     /** Shorter values are not hidden: they would be found in other words. */
     private static final int SECRET_MIN_CHARS = 4;
 
+    private static final int SECRETS_MAX = 500;
+    private static final int MESSAGE_MAX_CHARS = 2_000;
+    /** Messages that are searched for secrets; a dynamic block can repeat a problem very often. */
+    private static final int SEARCHES_MAX = 1_000;
+
     private final String file;
     private final List<HclProblem> found = new ArrayList<>();
-    private final List<String> secrets = new ArrayList<>();
+    private final Set<String> secrets = new LinkedHashSet<>();
+    private int searchCount;
 
     /** @param file as the user named it */
     Findings(String file) {
@@ -32,14 +41,39 @@ final class Findings {
     }
 
     void add(HclProblem problem) {
-        String sentence = problem.sentence();
-        for (String secret : secrets) {
-            sentence = sentence.replace(secret, "(sensitive)");
+        if (isFull() || (!secrets.isEmpty() && ++searchCount > SEARCHES_MAX)) {
+            return;
         }
-        HclProblem shown = new HclProblem(problem.file(), problem.place(), sentence);
-        if (found.size() < MAX && !found.contains(shown)) {
+        HclProblem shown = new HclProblem(problem.file(), problem.place(), withoutSecrets(problem.sentence()));
+        if (!found.contains(shown)) {
             found.add(shown);
         }
+    }
+
+    /** Marks all secrets before it replaces any, since a secret may be a part of the replacement. */
+    private String withoutSecrets(String whole) {
+        if (secrets.size() > SECRETS_MAX) {
+            return "The message is withheld, since the file has more than " + SECRETS_MAX + " sensitive values";
+        }
+        int length = Math.min(whole.length(), MESSAGE_MAX_CHARS);
+        BitSet hidden = new BitSet();
+        for (String secret : secrets) {
+            for (int at = 0; at < length; at++) {
+                if (whole.startsWith(secret, at)) {
+                    hidden.set(at, at + secret.length());
+                    at += secret.length() - 1;
+                }
+            }
+        }
+        StringBuilder shown = new StringBuilder();
+        for (int at = 0; at < length; at++) {
+            if (!hidden.get(at)) {
+                shown.append(whole.charAt(at));
+            } else if (at == 0 || !hidden.get(at - 1)) {
+                shown.append("(sensitive)");
+            }
+        }
+        return length < whole.length() ? shown + "…" : shown.toString();
     }
 
     /** Keeps the value of a sensitive variable out of all sentences. */

@@ -39,7 +39,7 @@ final class LocalValues implements Scope.Namespace {
         if (attribute == null) {
             throw new HclFault(
                     place,
-                    "There is no local." + WrittenNames.printable(name)
+                    () -> "There is no local." + WrittenNames.printable(name)
                             + NearestName.advice(name, written.keySet(), "add it to the block locals"));
         }
         if (!open.add(name)) {

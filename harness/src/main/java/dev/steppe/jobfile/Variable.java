@@ -50,7 +50,7 @@ record Variable(
         HclType known = type != null ? HclType.of(type.value()) : typeOf(written);
         HclValue whenUnset = value == null || written == null
                 ? null
-                : known.convert(written, value.value().place());
+                : evaluator.converted(written, known, value.value().place());
         List<Rule> rules = new ArrayList<>();
         for (Block rule : body.blocks()) {
             rules.add(rule(rule));
@@ -104,6 +104,6 @@ record Variable(
         boolean isPlain = type instanceof HclType.Simple && !type.equals(HclType.Simple.ANY);
         HclValue value =
                 isPlain ? new HclValue.Text(text) : evaluator.evaluate(HclFile.parseExpression(text), Scope.CONSTANT);
-        return type.convert(value, Place.START);
+        return evaluator.converted(value, type, Place.START);
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.hcl;
 
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.Expression.Binary;
 import dev.steppe.hcl.Expression.Binding;
 import dev.steppe.hcl.Expression.Call;
@@ -26,7 +27,7 @@ final class ExpressionPrinter {
         if (tree instanceof Literal literal) {
             return literal.value() instanceof HclValue.Text text
                     ? '"' + escaped(text.value()) + '"'
-                    : JsonWriter.text(literal.value());
+                    : JsonWriter.text(literal.value(), new WorkBudget(Evaluator.STEPS_MAX));
         }
         if (tree instanceof Name name) {
             return name.name();

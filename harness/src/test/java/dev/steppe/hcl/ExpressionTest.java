@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.GoldenCases.Case;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ final class ExpressionTest {
     private static String value(String expression, Functions functions) throws HclFault {
         HclBody body = HclFile.parse(("x = [\n" + expression + "\n]\n").getBytes(StandardCharsets.UTF_8));
         HclValue value = new Evaluator(functions).evaluate(body.attribute("x").value(), SCOPE);
-        return JsonWriter.text(((HclValue.Sequence) value).items().get(0));
+        return JsonWriter.text(((HclValue.Sequence) value).items().get(0), new WorkBudget(Evaluator.STEPS_MAX));
     }
 
     private static String value(String expression) throws HclFault {

@@ -1,8 +1,10 @@
 package dev.steppe.client.template;
 
 import com.google.re2j.Matcher;
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
+import dev.steppe.budget.MeteredPattern;
+import dev.steppe.budget.MeteredText;
+import dev.steppe.budget.WorkBudget;
+import dev.steppe.model.condition.PatternRules;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -11,16 +13,9 @@ import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What a function was called with. */
-record Arguments(String function, List<@Nullable Object> values) {
+/** What a function was called with. A result that can outgrow the values many times is built with the budget. */
+record Arguments(String function, List<@Nullable Object> values, WorkBudget budget) {
     private static final int SMALL_MAX = 1_000;
-
-    /** Refuses a result before it takes memory. */
-    static void refuseLonger(long length) throws TemplateFault {
-        if (length > Rendering.TEXT_MAX) {
-            throw new TemplateFault("makes a text that is too long");
-        }
-    }
 
     int count() {
         return values.size();
@@ -37,7 +32,6 @@ record Arguments(String function, List<@Nullable Object> values) {
 
     String text(int position) throws TemplateFault {
         if (get(position) instanceof String text) {
-            refuseLonger(text.length());
             return text;
         }
         throw wrong(position, "a text");
@@ -79,18 +73,23 @@ record Arguments(String function, List<@Nullable Object> values) {
     }
 
     /** With a blank between two that are no texts, as Go does. */
-    String printed() throws TemplateFault {
-        StringBuilder text = new StringBuilder();
+    String printed() {
+        MeteredText text = budget.newText();
         for (int i = 0; i < values.size(); i++) {
             boolean isBetweenOthers = i > 0 && !(get(i) instanceof String) && !(get(i - 1) instanceof String);
-            text.append(isBetweenOthers ? " " : "").append(Values.text(get(i)));
-            refuseLonger(text.length());
+            text.append(isBetweenOthers ? " " : "").append(Values.text(get(i), budget));
         }
         return text.toString();
     }
 
     String lined() {
-        return String.join(" ", values.stream().map(Values::text).toList()) + "\n";
+        return joined(" ", values) + "\n";
+    }
+
+    String joined(String separator, List<?> elements) {
+        return budget.join(
+                separator,
+                elements.stream().map(element -> Values.text(element, budget)).toList());
     }
 
     long length(int position) throws TemplateFault {
@@ -109,7 +108,7 @@ record Arguments(String function, List<@Nullable Object> values) {
         Object value = get(0);
         for (Object key : values.subList(1, values.size())) {
             if (value instanceof Map<?, ?> map) {
-                value = map.get(Values.text(key));
+                value = map.get(Values.text(key, budget));
             } else if (value instanceof List<?> list && key instanceof Long place) {
                 if (place < 0 || place >= list.size()) {
                     throw new TemplateFault("asks for element " + place + " of a list with " + list.size());
@@ -122,12 +121,19 @@ record Arguments(String function, List<@Nullable Object> values) {
         return value;
     }
 
-    List<Object> parts() throws TemplateFault {
-        return Functions.split(text(0), text(1));
+    /** The parts of the second text between the first, also the empty ones. */
+    List<String> parts() throws TemplateFault {
+        if (!text(0).isEmpty()) {
+            return budget.split(text(1), text(0));
+        }
+        List<String> characters = budget.newList();
+        text(1).codePoints().forEach(code -> characters.add(Character.toString(code)));
+        return characters;
     }
 
     boolean isIn(int element, int whole) throws TemplateFault {
         if (get(whole) instanceof String text) {
+            budget.spendOnSearch(text, text(element));
             return text.contains(text(element));
         } else if (get(whole) instanceof Map<?, ?> map) {
             return map.containsValue(get(element));
@@ -137,31 +143,31 @@ record Arguments(String function, List<@Nullable Object> values) {
 
     /** The third text, with the second one for each occurrence of the first. */
     String replaced() throws TemplateFault {
-        String text = text(2);
-        long count = text(0).isEmpty()
-                ? text.length() + 1L
-                : Functions.split(text(0), text).size() - 1L;
-        refuseLonger(text.length() + count * text(1).length());
-        return text.replace(text(0), text(1));
+        return budget.replace(text(2), text(0), text(1));
     }
 
     /** The same with a pattern. */
     String replacedPattern() throws TemplateFault {
         Matcher matcher = pattern(0).matcher(text(2));
+        String replacement = text(1);
         StringBuilder text = new StringBuilder();
-        while (matcher.find()) {
-            matcher.appendReplacement(text, text(1));
-            refuseLonger(text.length());
+        try {
+            while (matcher.find()) { // The matcher charges what it copies of the text.
+                budget.spend((long) WorkBudget.VALUE_STEPS + replacement.length());
+                matcher.appendReplacement(text, replacement);
+            }
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new TemplateFault("has a replacement with a group that its pattern does not have");
         }
         return matcher.appendTail(text).toString();
     }
 
-    Pattern pattern(int position) throws TemplateFault {
-        try {
-            return Pattern.compile(text(position));
-        } catch (PatternSyntaxException e) {
-            throw new TemplateFault("has a malformed pattern: " + e.getMessage());
+    MeteredPattern pattern(int position) throws TemplateFault {
+        MeteredPattern pattern = MeteredPattern.of(text(position), budget);
+        if (pattern == null) {
+            throw new TemplateFault("has a malformed pattern: it " + PatternRules.breach(text(position)));
         }
+        return pattern;
     }
 
     /** An empty text counts as zero, since a variable may not be set. */

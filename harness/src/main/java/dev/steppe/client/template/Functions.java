@@ -2,12 +2,12 @@ package dev.steppe.client.template;
 
 import static java.util.Map.entry;
 
+import dev.steppe.budget.WorkBudget;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,11 +21,16 @@ import org.jspecify.annotations.Nullable;
 final class Functions {
     private static final int ANY = Integer.MAX_VALUE;
     private static final int LOOP_MAX = 100_000;
+    /** Reading a variable may take a request to the servers. */
+    private static final int VARIABLE_STEPS = 2_048;
+
     private static final Map<String, Known> BY_NAME = byName();
 
     private final Template.Variables variables;
+    private final WorkBudget budget;
 
-    Functions(Template.Variables variables) {
+    Functions(Template.Variables variables, WorkBudget budget) {
+        this.budget = budget;
         this.variables = variables;
     }
 
@@ -57,7 +62,7 @@ final class Functions {
         if (known == null) {
             throw new TemplateFault("calls " + name + ", which is no function");
         }
-        return known.body.apply(new Arguments(name, arguments), variables);
+        return known.body.apply(new Arguments(name, arguments, budget), variables);
     }
 
     private static Map<String, Known> byName() {
@@ -76,14 +81,14 @@ final class Functions {
         return Map.of(
                 "nomadVar",
                         new Known(1, 1, (given, names) -> {
-                            Map<String, String> items = names.items(given.text(0));
+                            Map<String, String> items = items(given, names);
                             if (items == null) {
                                 throw TemplateFault.passing(
                                         "needs the variable " + given.text(0) + ", which does not exist");
                             }
                             return items;
                         }),
-                "nomadVarExists", new Known(1, 1, (given, names) -> names.items(given.text(0)) != null),
+                "nomadVarExists", new Known(1, 1, (given, names) -> items(given, names) != null),
                 "env", new Known(1, 1, (given, names) -> names.valueOf(given.text(0))),
                 "envOrDefault",
                         new Known(2, 2, (given, names) -> {
@@ -108,6 +113,12 @@ final class Functions {
                             }
                             throw new TemplateFault("formats the time; clients know timestamp, and timestamp \"unix\"");
                         }));
+    }
+
+    private static @Nullable Map<String, String> items(Arguments given, Template.Variables variables)
+            throws TemplateFault {
+        given.budget().spend(VARIABLE_STEPS);
+        return variables.items(given.text(0));
     }
 
     private static Map<String, Known> logic() {
@@ -147,10 +158,7 @@ final class Functions {
                 entry("replaceAll", new Known(3, 3, (given, names) -> given.replaced())),
                 entry("indent", new Known(2, 2, (given, names) -> {
                     String margin = " ".repeat(given.small(0));
-                    String text = given.text(1);
-                    long lineCount = 1 + text.chars().filter(c -> c == '\n').count();
-                    Arguments.refuseLonger(text.length() + lineCount * margin.length());
-                    return margin + text.replace("\n", "\n" + margin);
+                    return margin + given.budget().replace(given.text(1), "\n", "\n" + margin);
                 })));
     }
 
@@ -171,23 +179,18 @@ final class Functions {
                 entry("len", new Known(1, 1, (given, names) -> given.length(0))),
                 entry("index", new Known(1, ANY, (given, names) -> given.element())),
                 entry("split", new Known(2, 2, (given, names) -> given.parts())),
-                entry("join", new Known(2, 2, (given, names) -> {
-                    List<String> texts =
-                            given.list(1).stream().map(Values::text).toList();
-                    Arguments.refuseLonger(
-                            texts.stream().mapToLong(String::length).sum()
-                                    + (long) texts.size() * given.text(0).length());
-                    return String.join(given.text(0), texts);
-                })),
+                entry("join", new Known(2, 2, (given, names) -> given.joined(given.text(0), given.list(1)))),
                 entry("contains", new Known(2, 2, (given, names) -> given.isIn(0, 1))),
                 entry("in", new Known(2, 2, (given, names) -> given.isIn(1, 0))),
                 entry("loop", new Known(1, 2, (given, names) -> {
                     long first = given.count() == 1 ? 0 : given.whole(0);
                     long end = given.whole(given.count() - 1);
-                    if (end - first > LOOP_MAX) {
+                    if (end > first && Long.compareUnsigned(end - first, LOOP_MAX) > 0) {
                         throw new TemplateFault("has a loop of more than " + LOOP_MAX + " steps");
                     }
-                    return LongStream.range(first, Math.max(first, end)).boxed().toList();
+                    List<Long> numbers = given.budget().newList();
+                    LongStream.range(first, end).forEach(numbers::add);
+                    return numbers;
                 })));
     }
 
@@ -241,9 +244,11 @@ final class Functions {
                 entry("base64URLDecode", new Known(1, 1, (given, names) -> decoded(Base64.getUrlDecoder(), given))),
                 entry("md5sum", new Known(1, 1, (given, names) -> digest("MD5", given))),
                 entry("sha256Hex", new Known(1, 1, (given, names) -> digest("SHA-256", given))),
-                entry("parseJSON", new Known(1, 1, (given, names) -> JsonForm.read(given.text(0)))),
-                entry("toJSON", new Known(1, 1, (given, names) -> JsonForm.write(given.get(0), false))),
-                entry("toJSONPretty", new Known(1, 1, (given, names) -> JsonForm.write(given.get(0), true))));
+                entry("parseJSON", new Known(1, 1, (given, names) -> JsonForm.read(given.text(0), given.budget()))),
+                entry("toJSON", new Known(1, 1, (given, names) -> JsonForm.write(given.get(0), false, given.budget()))),
+                entry(
+                        "toJSONPretty",
+                        new Known(1, 1, (given, names) -> JsonForm.write(given.get(0), true, given.budget()))));
     }
 
     private static String decoded(Base64.Decoder decoder, Arguments given) throws TemplateFault {
@@ -260,21 +265,5 @@ final class Functions {
         } catch (NoSuchAlgorithmException e) {
             throw new TemplateFault("needs " + algorithm + ", which this Java does not have");
         }
-    }
-
-    /** The parts of {@code text} between {@code separator}, also the empty ones. */
-    static List<Object> split(String separator, String text) {
-        List<Object> parts = new ArrayList<>();
-        if (separator.isEmpty()) {
-            text.codePoints().forEach(one -> parts.add(Character.toString(one)));
-            return parts;
-        }
-        int done = 0;
-        for (int at = text.indexOf(separator); at >= 0; at = text.indexOf(separator, done)) {
-            parts.add(text.substring(done, at));
-            done = at + separator.length();
-        }
-        parts.add(text.substring(done));
-        return parts;
     }
 }

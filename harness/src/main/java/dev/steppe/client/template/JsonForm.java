@@ -1,16 +1,26 @@
 package dev.steppe.client.template;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.steppe.budget.MeteredText;
+import dev.steppe.budget.WorkBudget;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes JSON for templates. */
 final class JsonForm {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .disable(SerializationFeature.WRAP_EXCEPTIONS)
+            .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
+            .build();
+    private static final ObjectWriter COMPACT = JSON.writer();
     private static final DefaultIndenter INDENTER = new DefaultIndenter("  ", "\n");
     private static final ObjectWriter PRETTY = JSON.writer(new DefaultPrettyPrinter(Separators.createDefaultInstance()
                     .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
@@ -21,7 +31,12 @@ final class JsonForm {
 
     private JsonForm() {}
 
-    static @Nullable Object read(String text) throws TemplateFault {
+    static @Nullable Object read(String text, WorkBudget budget) throws TemplateFault {
+        budget.spend(2L
+                * WorkBudget.VALUE_STEPS
+                * text.chars()
+                        .filter(code -> code == ',' || code == '[' || code == '{')
+                        .count());
         try {
             return text.isEmpty() ? null : Values.ordered(JSON.readValue(text, Object.class));
         } catch (JsonProcessingException e) {
@@ -29,10 +44,12 @@ final class JsonForm {
         }
     }
 
-    static String write(@Nullable Object value, boolean isPretty) throws TemplateFault {
+    static String write(@Nullable Object value, boolean isPretty, WorkBudget budget) throws TemplateFault {
         try {
-            return isPretty ? PRETTY.writeValueAsString(value) : JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
+            MeteredText text = budget.newText();
+            (isPretty ? PRETTY : COMPACT).writeValue(text, value);
+            return text.toString();
+        } catch (IOException e) {
             throw new TemplateFault("has a value that cannot be written as JSON");
         }
     }

@@ -1,5 +1,6 @@
 package dev.steppe.client.template;
 
+import dev.steppe.budget.WorkBudget;
 import dev.steppe.client.template.Node.Expression;
 import dev.steppe.client.template.Node.Pipeline;
 import java.util.ArrayDeque;
@@ -8,23 +9,30 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the text of a template once. Owned by one thread. */
+/**
+ * Writes the text of a template once. Every node and expression is charged to one budget, and so are the arguments and
+ * the result of every function. Owned by one thread.
+ */
 final class Rendering {
     /** Longest text that a template writes or keeps in a variable, in characters. */
     static final int TEXT_MAX = 1 << 20;
 
-    /** Nodes, elements and function calls, and some characters that these read or make. */
-    private static final long WORK_MAX = 1_000_000;
+    /** The steps that one rendering may take. */
+    static final long STEPS_MAX = 1L << 25;
 
-    private static final int CHARACTERS_OF_ONE = 16;
+    private static final int DEPTH_MAX = 300;
+    /** Functions that do not visit the whole list or object. */
+    private static final Set<String> LOOK_UPS = Set.of("and", "or", "not", "len", "index");
 
+    private final WorkBudget budget;
     private final Functions functions;
     private final StringBuilder output = new StringBuilder();
     private final Deque<Map<String, Value>> scopes = new ArrayDeque<>();
     private @Nullable Object dot;
-    private long work;
+    private int depth;
 
     /** The content of a variable. */
     private static final class Value {
@@ -38,21 +46,19 @@ final class Rendering {
         CONTINUE
     }
 
-    Rendering(Template.Variables variables) {
-        functions = new Functions(variables);
+    Rendering(Template.Variables variables, WorkBudget budget) {
+        this.budget = budget;
+        functions = new Functions(variables, budget);
     }
 
     String render(List<Node> nodes) throws TemplateFault {
         scopes.push(new HashMap<>());
-        write(nodes);
-        return output.toString();
-    }
-
-    private void count(long amount) throws TemplateFault {
-        work += amount;
-        if (work > WORK_MAX) {
+        try {
+            write(nodes);
+        } catch (WorkBudget.Exhausted exhausted) {
             throw new TemplateFault("takes too much work; write less of it by loops");
         }
+        return output.toString();
     }
 
     private void append(String text) throws TemplateFault {
@@ -64,13 +70,13 @@ final class Rendering {
 
     private Then write(List<Node> nodes) throws TemplateFault {
         for (Node node : nodes) {
-            count(1);
+            budget.spend(WorkBudget.VALUE_STEPS);
             Then then = Then.GO_ON;
             if (node instanceof Node.Text text) {
                 append(text.text());
             } else if (node instanceof Node.Output one) {
                 Object value = value(one.pipeline());
-                append(one.pipeline().names().isEmpty() ? Values.text(value) : "");
+                append(one.pipeline().names().isEmpty() ? Values.text(value, budget) : "");
             } else if (node instanceof Node.Choice choice) {
                 then = choose(choice);
             } else if (node instanceof Node.Loop loop) {
@@ -102,7 +108,7 @@ final class Rendering {
         Object elements = eval(loop.elements().value());
         List<Map.Entry<Object, Object>> entries = Values.entries(elements);
         List<String> names = loop.elements().names();
-        count(entries.size());
+        budget.spend((long) WorkBudget.VALUE_STEPS * entries.size());
         if (entries.isEmpty()) {
             scopes.push(new HashMap<>());
             Then then = write(loop.whenEmpty());
@@ -137,6 +143,7 @@ final class Rendering {
     }
 
     private void set(String name, boolean isDeclared, @Nullable Object content) throws TemplateFault {
+        budget.spend(name.length());
         Value value = isDeclared ? new Value() : variable(name);
         value.content = content;
         if (isDeclared) {
@@ -146,6 +153,7 @@ final class Rendering {
 
     private Value variable(String name) throws TemplateFault {
         for (Map<String, Value> scope : scopes) {
+            budget.spend(name.length());
             Value value = scope.get(name);
             if (value != null) {
                 return value;
@@ -155,6 +163,16 @@ final class Rendering {
     }
 
     private @Nullable Object eval(Expression expression) throws TemplateFault {
+        budget.spend(WorkBudget.VALUE_STEPS / 2);
+        if (++depth > DEPTH_MAX) {
+            throw new TemplateFault("has an expression that is more than " + DEPTH_MAX + " levels deep");
+        }
+        Object value = computed(expression);
+        depth--;
+        return value;
+    }
+
+    private @Nullable Object computed(Expression expression) throws TemplateFault {
         if (expression instanceof Expression.Constant constant) {
             return constant.value();
         } else if (expression instanceof Expression.Dot) {
@@ -162,6 +180,7 @@ final class Rendering {
         } else if (expression instanceof Expression.Variable variable) {
             return variable.name().equals("$") ? null : variable(variable.name()).content;
         } else if (expression instanceof Expression.Member member) {
+            budget.spend(member.name().length());
             return Values.member(eval(member.of()), member.name());
         }
         return call((Expression.Call) expression);
@@ -176,17 +195,29 @@ final class Rendering {
                 return argument; // The others are not evaluated.
             }
             arguments.add(argument);
-            countText(argument);
+            charge(argument, !LOOK_UPS.contains(call.function()));
         }
         if (isAnd || call.function().equals("or")) {
             return arguments.get(arguments.size() - 1);
         }
         Object result = functions.call(call.function(), arguments);
-        countText(result);
+        if (result instanceof String text && text.length() > TEXT_MAX) {
+            throw new TemplateFault("makes a text that is too long");
+        }
+        charge(result, !LOOK_UPS.contains(call.function()));
         return result;
     }
 
-    private void countText(@Nullable Object value) throws TemplateFault {
-        count(1 + (value instanceof String text ? text.length() / CHARACTERS_OF_ONE : 0));
+    /** Charges the characters of {@code value}, and if {@code isWhole} also what its lists and objects contain. */
+    private void charge(@Nullable Object value, boolean isWhole) {
+        budget.spend(1L + (value instanceof String text ? text.length() : 0));
+        if (isWhole && value instanceof List<?> list) {
+            list.forEach(element -> charge(element, true));
+        } else if (isWhole && value instanceof Map<?, ?> map) {
+            map.forEach((name, field) -> {
+                charge(name, true);
+                charge(field, true);
+            });
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.client.template;
 
+import dev.steppe.budget.WorkBudget;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,10 @@ public final class Template {
 
     /** The text with the values of its actions. */
     public String render(Variables variables) throws TemplateFault {
-        return new Rendering(variables).render(nodes);
+        return render(variables, new WorkBudget(Rendering.STEPS_MAX));
+    }
+
+    String render(Variables variables, WorkBudget budget) throws TemplateFault {
+        return new Rendering(variables, budget).render(nodes);
     }
 }

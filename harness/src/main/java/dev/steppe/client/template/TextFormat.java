@@ -1,5 +1,6 @@
 package dev.steppe.client.template;
 
+import dev.steppe.budget.MeteredText;
 import java.util.Locale;
 
 /** Go's {@code printf} with the verbs that templates use: d, f, q, s, t, v, x and a percent sign. */
@@ -11,7 +12,7 @@ final class TextFormat {
 
     static String format(Arguments given) throws TemplateFault {
         String format = given.text(0);
-        StringBuilder text = new StringBuilder();
+        MeteredText text = given.budget().newText();
         int argument = 1;
         int at = 0;
         while (at < format.length()) {
@@ -35,7 +36,6 @@ final class TextFormat {
                 text.append(formatted(format.substring(start, at - 1), verb, given, argument));
                 argument++;
             }
-            Arguments.refuseLonger(text.length());
         }
         return text.toString();
     }
@@ -54,7 +54,9 @@ final class TextFormat {
         } else if (verb == 'd') {
             text = Long.toString(given.whole(argument));
         } else {
-            text = verb == 'q' ? JsonForm.write(given.text(argument), false) : Values.text(value);
+            text = verb == 'q'
+                    ? JsonForm.write(given.text(argument), false, given.budget())
+                    : Values.text(value, given.budget());
         }
         String whole = flags.contains(".") ? flags.substring(0, flags.indexOf('.')) : flags;
         boolean isLeft = whole.startsWith("-");

@@ -1,5 +1,7 @@
 package dev.steppe.client.template;
 
+import dev.steppe.budget.MeteredText;
+import dev.steppe.budget.WorkBudget;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,23 +30,35 @@ final class Values {
     }
 
     /** As Go prints it. */
-    static String text(@Nullable Object value) {
-        return value == null ? "<no value>" : inner(value);
+    static String text(@Nullable Object value, WorkBudget budget) {
+        if (value == null) {
+            return "<no value>";
+        }
+        return value instanceof String text
+                ? text
+                : print(value, budget.newText()).toString();
     }
 
-    private static String inner(@Nullable Object value) {
-        if (value == null) {
-            return "<nil>";
-        } else if (value instanceof List<?> list) {
-            return "[" + String.join(" ", list.stream().map(Values::inner).toList()) + "]";
+    private static MeteredText print(@Nullable Object value, MeteredText text) {
+        String separator = "";
+        if (value instanceof List<?> list) {
+            text.append('[');
+            for (Object element : list) {
+                print(element, text.append(separator));
+                separator = " ";
+            }
+            return text.append(']');
         } else if (value instanceof Map<?, ?> map) {
-            List<String> members = new ArrayList<>();
-            map.forEach((name, member) -> members.add(name + ":" + inner(member)));
-            return "map[" + String.join(" ", members) + "]";
+            text.append("map[");
+            for (Map.Entry<?, ?> field : map.entrySet()) {
+                print(field.getValue(), text.append(separator + field.getKey() + ":"));
+                separator = " ";
+            }
+            return text.append(']');
         } else if (value instanceof Double number && number == Math.rint(number) && Math.abs(number) < 1e15) {
-            return Long.toString(number.longValue());
+            return text.append(Long.toString(number.longValue()));
         }
-        return value.toString();
+        return text.append(value == null ? "<nil>" : value.toString());
     }
 
     /** What {@code range} goes through: positions and elements, or names and members. */
