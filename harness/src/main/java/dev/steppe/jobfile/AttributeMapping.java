@@ -1,5 +1,6 @@
 package dev.steppe.jobfile;
 
+import dev.steppe.agent.json.JobBlocks.Kind;
 import dev.steppe.agent.json.Json;
 import dev.steppe.hcl.Conversion;
 import dev.steppe.hcl.Evaluator;
@@ -14,7 +15,6 @@ import dev.steppe.hcl.HclValue.Sequence;
 import dev.steppe.hcl.HclValue.Text;
 import dev.steppe.hcl.Place;
 import dev.steppe.hcl.Scope;
-import dev.steppe.jobfile.JobBlocks.Kind;
 import dev.steppe.text.DurationText;
 import java.math.BigDecimal;
 import java.util.ArrayList;

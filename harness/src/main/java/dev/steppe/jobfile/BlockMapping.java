@@ -1,5 +1,9 @@
 package dev.steppe.jobfile;
 
+import dev.steppe.agent.json.JobBlocks;
+import dev.steppe.agent.json.JobBlocks.BlockType;
+import dev.steppe.agent.json.JobBlocks.Kind;
+import dev.steppe.agent.json.JobBlocks.Part;
 import dev.steppe.agent.json.Json;
 import dev.steppe.hcl.Evaluator;
 import dev.steppe.hcl.HclBody;
@@ -10,9 +14,6 @@ import dev.steppe.hcl.NearestName;
 import dev.steppe.hcl.Place;
 import dev.steppe.hcl.Scope;
 import dev.steppe.hcl.ScopedBlock;
-import dev.steppe.jobfile.JobBlocks.BlockType;
-import dev.steppe.jobfile.JobBlocks.Kind;
-import dev.steppe.jobfile.JobBlocks.Part;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

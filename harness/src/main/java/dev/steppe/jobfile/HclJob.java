@@ -1,6 +1,7 @@
 package dev.steppe.jobfile;
 
 import dev.steppe.agent.json.DocumentProblem;
+import dev.steppe.agent.json.JobBlocks;
 import dev.steppe.agent.json.JobDocumentReader;
 import dev.steppe.agent.json.JobReading;
 import dev.steppe.agent.json.Json;
@@ -17,20 +18,17 @@ import dev.steppe.hcl.HclValue;
 import dev.steppe.hcl.NearestName;
 import dev.steppe.hcl.Place;
 import dev.steppe.hcl.Scope;
-import dev.steppe.jobfile.JobBlocks.BlockType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A job file in HCL: the variables, the local values and the job. */
 final class HclJob {
     private static final List<String> BLOCKS = List.of("job", "locals", "variable", "variables");
-    private static final BlockType JOB = Objects.requireNonNull(JobBlocks.TYPES.get("job"));
 
     private final String file;
     private final Findings findings;
@@ -129,7 +127,7 @@ final class HclJob {
         Scope scope = Scope.of(Map.of("var", values, "local", localValues));
         localValues.useIn(scope);
         BlockMapping mapping = new BlockMapping(evaluator, findings, names);
-        Json.Obj translated = mapping.object(job.body(), scope, JOB, "", null);
+        Json.Obj translated = mapping.object(job.body(), scope, JobBlocks.JOB, "", null);
         complete(translated, job);
         return translated;
     }

@@ -1,6 +1,7 @@
 package dev.steppe.jobfile;
 
 import dev.steppe.agent.json.DocumentProblem;
+import dev.steppe.agent.json.JobBlocks;
 import dev.steppe.agent.json.Json;
 import dev.steppe.hcl.HclProblem;
 import dev.steppe.hcl.Place;

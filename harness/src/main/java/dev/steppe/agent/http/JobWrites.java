@@ -11,6 +11,7 @@ import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.JobReading;
 import dev.steppe.agent.json.JobRequest;
 import dev.steppe.agent.json.JobSource;
+import dev.steppe.agent.json.StoredSpelling;
 import dev.steppe.api.DryRun;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
@@ -186,11 +187,13 @@ final class JobWrites {
         if (!named.isEmpty() && !named.equals(job.key().id())) {
             throw new RequestRefused(BAD_REQUEST, "Job ID does not match name");
         }
+        Region region = region(call, request.region(), job.multiregion());
+        JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
         return new Submitted(
-                job,
+                stored == null ? job : StoredSpelling.of(job, stored.spec()),
                 request.checkIndex(),
                 request.checkIndexes(),
-                region(call, request.region(), job.multiregion()),
+                region,
                 request.source());
     }
 

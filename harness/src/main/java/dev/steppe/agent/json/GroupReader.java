@@ -62,7 +62,7 @@ final class GroupReader {
         var meta = group.textMap("Meta");
         var update = ofJob.updateOf(group);
         var policies = ofJob.of(group, scaling);
-        UnknownFields unknownFields = new UnknownFields(group.rest(), DESTRUCTIVE_OF_GROUP);
+        UnknownFields unknownFields = new UnknownFields(JobBlocks.GROUP, group.rest(), DESTRUCTIVE_OF_GROUP);
         GroupNeeds needs = new GroupNeeds(
                 ResourceRequestReader.network(group, ports, unknownFields),
                 ResourceRequestReader.volumes(group, unknownFields),
@@ -109,7 +109,7 @@ final class GroupReader {
                 resources.integer("MemoryMaxMB", 0, -1),
                 resources.count("SecretsMB", 0),
                 ResourceRequestReader.devices(resources));
-        UnknownFields unknownFields = new UnknownFields(task.rest(), DESTRUCTIVE_OF_TASK);
+        UnknownFields unknownFields = new UnknownFields(JobBlocks.TASK, task.rest(), DESTRUCTIVE_OF_TASK);
         unknownFields.destructive("Resources", new Json.Obj(resources.rest(), Json.Place.START));
         return new Task(
                 name,

@@ -122,7 +122,7 @@ public final class JobDocumentReader {
         int priority = job.count("Priority", 0);
         boolean allAtOnce = job.flag("AllAtOnce", false);
         List<String> datacenters = job.texts("Datacenters", List.of("*"));
-        if (datacenters.isEmpty() && job.problems().isForgiving()) {
+        if (datacenters.isEmpty() && (job.problems().isForgiving() || !job.has("Multiregion"))) {
             datacenters = List.of("*");
         }
         var constraints = ConditionReader.constraints(job);
@@ -155,7 +155,7 @@ public final class JobDocumentReader {
                 meta,
                 groups,
                 multiregion,
-                UnknownFields.of(rest),
+                UnknownFields.of(CanonicalFields.STORED.of(JobBlocks.JOB, rest)),
                 type,
                 pool.isEmpty() ? Job.DEFAULT_POOL : pool,
                 preferences,

@@ -1,10 +1,5 @@
 package dev.steppe.agent.json;
 
-import dev.steppe.model.job.Job;
-import dev.steppe.model.job.Opaque;
-import dev.steppe.model.job.Task;
-import dev.steppe.model.job.TaskGroup;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -14,9 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of a request that submits, plans or validates a job: the job and what is said about it.
  *
- * <p>Programs write every member of a job, also those that are not set, and some send back what they have read. Members
- * that Steppe does not interpret are therefore kept only if they say something: otherwise the same job would look like
- * a new version. The region of the job is decided by the request, and is not kept either.
+ * <p>The region of the job is decided by the request, and is not kept with the job.
  *
  * @param reading the job, or what is wrong with it
  * @param region the region that the body or the job names; empty if none
@@ -63,9 +56,7 @@ public record JobRequest(
         String outerRegion = textOf(outer.member("Region"));
         boolean isChecked = outer.member("EnforceIndex") instanceof Json.Bool flag && flag.value();
         return new JobRequest(
-                reading instanceof JobReading.Accepted accepted
-                        ? new JobReading.Accepted(concise(accepted.job()))
-                        : reading,
+                reading,
                 outerRegion.isEmpty() ? region : outerRegion,
                 isChecked ? indexOf(outer.member("JobModifyIndex")) : -1,
                 indexesOf(outer.member("CheckIndexes")),
@@ -107,60 +98,5 @@ public record JobRequest(
     private static String sentence(DocumentProblem problem) {
         String position = " (line " + problem.line() + ", column " + problem.column() + ")";
         return problem.sentence().replace(position, "");
-    }
-
-    private static Job concise(Job job) {
-        List<TaskGroup> groups = new ArrayList<>();
-        for (TaskGroup group : job.groups()) {
-            List<Task> tasks = new ArrayList<>();
-            for (Task task : group.tasks()) {
-                tasks.add(task.toBuilder()
-                        .opaque(concise(task.opaque()))
-                        .loose(concise(task.loose()))
-                        .build());
-            }
-            groups.add(group.toBuilder()
-                    .opaque(concise(group.opaque()))
-                    .loose(concise(group.loose()))
-                    .tasks(tasks)
-                    .build());
-        }
-        return job.toBuilder().opaque(concise(job.opaque())).groups(groups).build();
-    }
-
-    private static Opaque concise(Opaque kept) {
-        if (kept.lengthBytes() == 0) {
-            return kept;
-        }
-        try {
-            Map<String, Json> members = new TreeMap<>();
-            if (JsonText.parse(kept.bytes(), BODY_MAX_BYTES) instanceof Json.Obj object) {
-                object.members().forEach((name, value) -> {
-                    if (!value.isEmpty()) {
-                        members.put(name, withoutNulls(value));
-                    }
-                });
-            }
-            return UnknownFields.of(members);
-        } catch (JsonText.Refused unreadable) {
-            return kept; // Cannot happen: the reader has just written it.
-        }
-    }
-
-    private static Json withoutNulls(Json value) {
-        if (value instanceof Json.Arr list) {
-            return new Json.Arr(
-                    list.items().stream().map(JobRequest::withoutNulls).toList(), list.place());
-        }
-        if (!(value instanceof Json.Obj object)) {
-            return value;
-        }
-        Map<String, Json> members = new TreeMap<>();
-        object.members().forEach((name, member) -> {
-            if (!(member instanceof Json.Null)) {
-                members.put(name, withoutNulls(member));
-            }
-        });
-        return new Json.Obj(members, object.place());
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ObjectReader {
     /** A number with more integer digits cannot fit a long. */
-    private static final int LONG_DIGITS = 19;
+    static final int LONG_DIGITS = 19;
 
     private final Json.Obj object;
     private final String path;

@@ -42,12 +42,17 @@ record Policies(JobType type, @Nullable Update update, Reschedule reschedule, Mi
         onlyFor(group, "Update", hasDeployments, "service and system");
         Update own = null;
         if (block != null) {
-            own = update(block, update == null || update.isNone() ? Update.DEFAULT : update);
+            own = update(block, update == null || isPlaceholder(update) ? Update.DEFAULT : update);
         }
         if (!hasDeployments) {
             return Update.NONE;
         }
         return own != null ? own : update != null ? update : Update.DEFAULT;
+    }
+
+    /** Nomad returns a job with an update block of zeros, beside the complete ones of its groups. */
+    private static boolean isPlaceholder(Update ofJob) {
+        return ofJob.healthyDeadlineMs() == 0;
     }
 
     /** All other policies of a group. */

@@ -30,14 +30,8 @@ final class ResourceRequestReader {
         for (ObjectReader block : blocks) {
             rest.add(new Json.Obj(block.rest(), block.object().place()));
         }
-        if (rest.size() > 1 || !rest.stream().allMatch(ResourceRequestReader::isBare)) {
-            unknownFields.destructive("Networks", new Json.Arr(rest, Json.Place.START));
-        }
+        unknownFields.destructive("Networks", new Json.Arr(rest, Json.Place.START));
         return mode.isEmpty() && ports.isEmpty() ? NetworkAsk.NONE : new NetworkAsk(mode, ports);
-    }
-
-    private static boolean isBare(Json block) {
-        return block instanceof Json.Obj object && object.members().isEmpty();
     }
 
     /** Static ports, then dynamic ones. */

@@ -1,5 +1,6 @@
 package dev.steppe.agent.json;
 
+import dev.steppe.agent.json.JobBlocks.BlockType;
 import dev.steppe.model.job.Opaque;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
  * the second is updated in place.
  */
 final class UnknownFields {
+    private final BlockType type;
     private final SortedMap<String, Json> opaque = new TreeMap<>();
     private final SortedMap<String, Json> loose = new TreeMap<>();
 
@@ -21,8 +23,9 @@ final class UnknownFields {
      * Splits {@code rest}, the unread members of a group or task: names in {@code destructive} go to the first set,
      * others to the second. Restart policies and services are split member by member.
      */
-    UnknownFields(SortedMap<String, Json> rest, Set<String> destructive) {
-        rest.forEach((name, value) -> {
+    UnknownFields(BlockType type, SortedMap<String, Json> rest, Set<String> destructive) {
+        this.type = type;
+        CanonicalFields.STORED.of(type, rest).forEach((name, value) -> {
             if (destructive.contains(name)) {
                 opaque.put(name, value);
             } else if (name.equals("RestartPolicy") && value instanceof Json.Obj policy) {
@@ -44,9 +47,9 @@ final class UnknownFields {
             loose.put(name, object);
             return;
         }
-        Map<String, Json> others = new TreeMap<>(object.members());
+        SortedMap<String, Json> others = new TreeMap<>(object.members());
         others.remove(destructive);
-        loose.put(name, new Json.Obj(others, object.place()));
+        inPlace(name, others);
         opaque.put(name, new Json.Obj(Map.of(destructive, part), object.place()));
     }
 
@@ -69,16 +72,12 @@ final class UnknownFields {
 
     /** Keeps the unread members of an object whose change requires a destructive update. */
     void destructive(String name, Json rest) {
-        if (!rest.isEmpty()) {
-            opaque.put(name, rest);
-        }
+        opaque.putAll(CanonicalFields.STORED.of(type, Map.of(name, rest)));
     }
 
     /** Keeps the unread members of an object whose change is updated in place. */
     void inPlace(String name, SortedMap<String, Json> rest) {
-        if (!rest.isEmpty()) {
-            loose.put(name, new Json.Obj(rest, Json.Place.START));
-        }
+        loose.putAll(CanonicalFields.STORED.of(type, Map.of(name, new Json.Obj(rest, Json.Place.START))));
     }
 
     Opaque opaque() {

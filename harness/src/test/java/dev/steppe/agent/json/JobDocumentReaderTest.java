@@ -127,13 +127,13 @@ final class JobDocumentReaderTest {
     }
 
     @Test
-    void keepsUnknownMembersAsTheyWereWritten() {
+    void keepsTheValuesOfUnknownFieldsAsTheyWereWritten() {
         Job job = accepted("""
                 {"ID": "j", "UI": {"b": 1.50, "a": [1e3, -0, null, "é\\u0000"]}, "Region": "tokyo",
                  "TaskGroups": [{"Name": "g", "Tasks": [{"Name": "t", "Config": {"image": "x:1"}}]}]}
                 """);
         assertEquals(
-                "{\"Region\":\"tokyo\",\"UI\":{\"b\":1.50,\"a\":[1e3,-0,null,\"é\\u0000\"]}}",
+                "{\"Region\":\"tokyo\",\"UI\":{\"a\":[1e3,-0,null,\"é\\u0000\"],\"b\":1.50}}",
                 job.opaque().text());
     }
 
@@ -253,7 +253,7 @@ final class JobDocumentReaderTest {
                 group.opaque().text());
         assertEquals(
                 "{\"RestartPolicy\":{\"Attempts\":3},\"Services\":[{\"Name\":\"a\"},"
-                        + "{\"Name\":\"b\",\"Connect\":{\"Native\":true}}],\"ShutdownDelay\":5}",
+                        + "{\"Connect\":{\"Native\":true},\"Name\":\"b\"}],\"ShutdownDelay\":5}",
                 group.loose().text());
         assertEquals("{\"User\":\"u\"}", group.tasks().get(0).opaque().text());
         assertEquals("{\"KillSignal\":\"SIGINT\"}", group.tasks().get(0).loose().text());

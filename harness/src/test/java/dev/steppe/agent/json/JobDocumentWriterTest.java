@@ -59,7 +59,7 @@ final class JobDocumentWriterTest {
                 "\"DynamicPorts\":[],\"Hostname\":\"h\"},{\"Mode\":\"host\"}]",
                 "\"Stagger\":30000000000,\"Fresh\":2}",
                 "\"Migrate\":false,\"Wipe\":true}",
-                "\"Devices\":[],\"IOPS\":3},\"Config\":{\"z\":1,\"a\":[]}")) {
+                "\"Devices\":[],\"IOPS\":3},\"Config\":{\"a\":[],\"z\":1}")) {
             assertTrue(written.contains(part), part + " in " + written);
         }
     }

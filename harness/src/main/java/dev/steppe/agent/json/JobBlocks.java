@@ -1,31 +1,43 @@
-package dev.steppe.jobfile;
+package dev.steppe.agent.json;
 
 import dev.steppe.base.Invariant;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The blocks of a job file, their attributes, and the members of the JSON document that these stand for. */
-final class JobBlocks {
+public final class JobBlocks {
     private static final String TABLE = "blocks.txt";
 
     /** Kinds of blocks by name. */
-    static final Map<String, BlockType> TYPES = parsed();
+    private static final Map<String, BlockType> TYPES = parsed();
+
+    /** The outermost block. */
+    public static final BlockType JOB = type("job");
+
+    static final BlockType GROUP = type("group");
+    static final BlockType TASK = type("task");
 
     /** The member names of all attributes and blocks, and how a job file writes them. */
-    static final SortedMap<String, String> WRITTEN = written();
+    public static final SortedMap<String, String> WRITTEN = Collections.unmodifiableSortedMap(written());
+
+    /** Fields over which the blocks of another field are distributed. Look-up only. */
+    private static final Map<String, String> DIVIDED =
+            Map.of("DynamicPorts", "Ports", "ReservedPorts", "Ports", "Identity", "Identities");
 
     private JobBlocks() {}
 
     /** What an attribute or inner block is. */
-    enum Kind {
+    public enum Kind {
         TEXT("a text"),
         WHOLE("a whole number"),
         FLAG("true or false"),
@@ -65,19 +77,22 @@ final class JobBlocks {
         }
 
         /** What must be written, as worded in messages. */
-        String wanted() {
+        public String wanted() {
             return wanted;
         }
 
-        boolean isBlock() {
+        /** Whether it can only be written as a block. */
+        public boolean isBlock() {
             return compareTo(BLOCK) >= 0;
         }
 
-        boolean hasLabel() {
+        /** Whether its blocks have a label. */
+        public boolean hasLabel() {
             return List.of(NAMED, VALUED, LABELLED, KEYED, VERTICAL).contains(this);
         }
 
-        boolean isSingle() {
+        /** Whether it is a block that may be written once. */
+        public boolean isSingle() {
             return List.of(MAP, LISTS, CONTENT, BLOCK, INHERITED).contains(this);
         }
     }
@@ -87,19 +102,40 @@ final class JobBlocks {
      *
      * @param inner kind of the inner block; empty for an attribute
      * @param whenAbsent JSON that is written if it is absent; empty for nothing
+     * @param defaultValue JSON that means the same as its absence; empty for zero, {@link #NO_DEFAULT} if nothing does
      */
-    record Part(String name, Kind kind, String member, String inner, String whenAbsent) {
-        BlockType innerType() {
-            BlockType type = TYPES.get(inner);
-            if (type == null) {
-                throw Invariant.broken("a block has no kind", inner);
-            }
-            return type;
+    public record Part(String name, Kind kind, String member, String inner, String whenAbsent, String defaultValue) {
+        static final String NO_DEFAULT = "none";
+
+        /** The kind of its blocks. */
+        public BlockType innerType() {
+            return type(inner);
         }
     }
 
     /** A kind of block. */
-    record BlockType(String name, Map<String, Part> parts) {}
+    public record BlockType(String name, Map<String, Part> parts) {
+        /** The part behind a field in any letter case, with the field's right spelling; null if there is none. */
+        @Nullable
+        Part ofField(String field) {
+            for (Part part : parts.values()) {
+                if (part.member().equalsIgnoreCase(field)) {
+                    return part;
+                }
+            }
+            String whole = DIVIDED.get(field);
+            Part part = whole == null ? null : ofField(whole);
+            return part == null ? null : new Part(part.name(), part.kind(), field, part.inner(), "", "");
+        }
+    }
+
+    private static BlockType type(String name) {
+        BlockType type = TYPES.get(name);
+        if (type == null) {
+            throw Invariant.broken("a block has no kind", name);
+        }
+        return type;
+    }
 
     private static String table() {
         try (InputStream table = JobBlocks.class.getResourceAsStream(TABLE)) {
@@ -128,17 +164,21 @@ final class JobBlocks {
             String member = camelCase(words[0]);
             String inner = "";
             String whenAbsent = "";
+            String defaultValue = "";
             for (String word : List.of(words).subList(2, words.length)) {
                 int colon = word.indexOf(':');
                 if (word.startsWith("=")) {
                     whenAbsent = word.substring(1);
+                    defaultValue = whenAbsent;
+                } else if (word.startsWith("~")) {
+                    defaultValue = word.substring(1);
                 } else {
                     member = colon == 0 ? member : colon < 0 ? word : word.substring(0, colon);
                     inner = colon < 0 ? "" : word.substring(colon + 1);
                 }
             }
             Kind kind = Kind.valueOf(words[1].toUpperCase(Locale.ROOT));
-            parts.put(words[0], new Part(words[0], kind, member, inner, whenAbsent));
+            parts.put(words[0], new Part(words[0], kind, member, inner, whenAbsent, defaultValue));
         }
         return types;
     }
