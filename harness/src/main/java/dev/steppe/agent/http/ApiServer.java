@@ -78,7 +78,8 @@ public final class ApiServer implements AutoCloseable {
             HeldReads heldReads = new HeldReads(feeds, freeReads, reads::wake);
             RegionFeed feed = new RegionFeed(access, feeds, wallClock, heldReads);
             access.onViews(feed::onView);
-            followed.add(new Region(access, feed, heldReads, new SharedAnswers(), workers));
+            followed.add(
+                    new Region(access, feed, new ReadBarrier(access, feed), heldReads, new SharedAnswers(), workers));
         }
         regions = new Regions(followed, forwarder, tls != null);
         for (Region region : followed) {

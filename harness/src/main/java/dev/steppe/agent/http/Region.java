@@ -21,11 +21,18 @@ import java.util.function.LongFunction;
  *
  * @param access leads to the servers
  * @param feed follows the state
+ * @param barrier holds reads while the state may lag behind the leader's
  * @param heldReads reads that wait for a change
  * @param answers answers that equal reads share
  * @param workers compute answers: agents of a server only hand them over
  */
-record Region(RegionAccess access, RegionFeed feed, HeldReads heldReads, SharedAnswers answers, Executor workers) {
+record Region(
+        RegionAccess access,
+        RegionFeed feed,
+        ReadBarrier barrier,
+        HeldReads heldReads,
+        SharedAnswers answers,
+        Executor workers) {
     private static final int ERROR = 500;
     private static final int UNAVAILABLE = 503;
 

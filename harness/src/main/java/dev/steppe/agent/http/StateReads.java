@@ -32,7 +32,7 @@ final class StateReads {
         }
         String key = SharedAnswers.key(request.path(), request.query());
         Known known = recent(own, key, own.feed().state(), true);
-        return known == null || !hasLeader(own) ? null : known.answer();
+        return known == null || !own.barrier().isOpen() ? null : known.answer();
     }
 
     private static @Nullable Known recent(Region region, String key, RegionState state, boolean hasLeader) {
@@ -55,6 +55,26 @@ final class StateReads {
         if (!isStale && !hasLeader(region)) {
             throw Region.noLeader();
         }
+        if (isStale || call.query().index() > 0 || region.barrier().isOpen()) {
+            answerLocally(read, call, request, exchange);
+            return;
+        }
+        region.barrier()
+                .pass()
+                .thenAccept(isCurrent -> workers.accept(List.of(exchange), () -> {
+                    try {
+                        if (!isCurrent) {
+                            throw Region.noLeader();
+                        }
+                        answerLocally(read, call, request, exchange);
+                    } catch (RuntimeException fault) {
+                        exchange.answer(Answers.refusal(fault));
+                    }
+                }));
+    }
+
+    private void answerLocally(Route.Read read, Call call, Request request, Exchange exchange) {
+        Region region = call.region();
         long after = call.query().index();
         long waitMs = call.query().waitMs();
         String key = SharedAnswers.key(request.path(), request.query());

@@ -61,10 +61,25 @@ public final class ApiClient {
         return done("PUT", path, body);
     }
 
+    /** A write that does no harm if it is carried out twice; it is sent again if it meets an election. */
+    public JsonNode writeRepeatable(String path, String body) throws IOException {
+        Reply reply = Eventually.value(
+                () -> send("PUT", path, body),
+                sent -> !sent.text().startsWith("No cluster leader")
+                        && !sent.text().startsWith("the outcome is not known"));
+        assertEquals(200, reply.status(), "PUT " + path + ": " + reply.text());
+        return reply.text().isEmpty() ? MAPPER.missingNode() : reply.json();
+    }
+
     public JsonNode done(String method, String path, String body) throws IOException, InterruptedException {
         Reply reply = send(method, path, body);
         assertEquals(200, reply.status(), method + " " + path + ": " + reply.text());
         return reply.text().isEmpty() ? MAPPER.missingNode() : reply.json();
+    }
+
+    /** The object at {@code path} as soon as it can be read, for instance after an election. */
+    public JsonNode await(String path) throws IOException, InterruptedException {
+        return await(path, found -> true);
     }
 
     /** Follows the object at {@code path} with blocking queries until it is as wanted. */

@@ -1,0 +1,83 @@
+package dev.steppe.agent.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.http.ApiServer;
+import dev.steppe.agent.http.RegionAccess;
+import dev.steppe.agent.variable.VariableKeys;
+import dev.steppe.cluster.Federation;
+import dev.steppe.cluster.FederationConfig;
+import dev.steppe.cluster.ServerDefaults;
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Node;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.server.RegionServer;
+import dev.steppe.server.ServerWorld;
+import dev.steppe.state.StateView;
+import dev.steppe.waiting.Eventually;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The API of a follower that lags: it sees a newer state only when the test hands it one. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class ConsistentReadTest {
+    private static final String REGION = "global";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aFollowerShowsWhatTheLeaderHasAnsweredUnlessTheReadIsStale() throws Exception {
+        ServerWorld world = ServerWorld.real().with(new HaltSwitch.Recorder());
+        FederationConfig config = FederationConfig.ofAgents(List.of(REGION), 3, directory, ServerDefaults.work(1));
+        try (Federation servers = Federation.start(config, world, (region, view) -> {})) {
+            RegionServer leader = Eventually.value(() -> servers.leader(REGION), Optional::isPresent)
+                    .get();
+            RegionServer follower = servers.servers(REGION).get(leader.status().memberId() % 3);
+            CompletableFuture<Consumer<StateView>> views = new CompletableFuture<>();
+            RegionAccess access = new ServerAccess(
+                    REGION,
+                    follower,
+                    views::complete,
+                    List.of(),
+                    RegionAccess.Places.NONE,
+                    VariableKeys.own(directory.resolve("keys")));
+            try (ApiServer server = new ApiServer(List.of(access), world.wallClock()::time)) {
+                ApiClient api = new ApiClient(server.listen(REGION, 0));
+                register(leader, Node.of("n1", "dc1", new Resources(100, 100, 100)));
+
+                FutureTask<Integer> nodeCount =
+                        new FutureTask<>(() -> api.await("/v1/nodes").size());
+                new Thread(nodeCount, "reader").start();
+                for (int i = 0; i < 10; i++) {
+                    assertEquals(0, api.read("/v1/nodes?stale").size());
+                    assertFalse(nodeCount.isDone(), "it was answered from the old state");
+                }
+                Eventually.holds("the read is answered", () -> {
+                    views.join().accept(follower.view());
+                    return nodeCount.isDone();
+                });
+                assertEquals(1, nodeCount.get());
+            }
+        }
+    }
+
+    private static void register(RegionServer server, Node node) {
+        Command command = new Command.RegisterNodes(List.of(node));
+        Eventually.value(
+                () -> server.request(id -> new GatewayMessage.Propose(id, command))
+                        .get(),
+                GatewayMessage.Accepted.class::isInstance);
+    }
+}
