@@ -57,7 +57,7 @@ public final class Authorizer {
         return switch (principal.kind()) {
             case NODE -> Refusal.of(RefusalCode.FORBIDDEN_TO_NODES, name);
             case OTHER_REGION -> Refusal.of(RefusalCode.FORBIDDEN_TO_REGIONS);
-            case CLIENT, SERVER ->
+            case CLIENT, SERVER, OPERATOR ->
                 Refusal.of(
                         request instanceof Command ? RefusalCode.COMMAND_FORBIDDEN : RefusalCode.REQUEST_FORBIDDEN,
                         name);

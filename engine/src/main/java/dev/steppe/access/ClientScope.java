@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of one client, for one request. A node belongs to the client that it names in
- * {@link Node#CLIENT_ATTRIBUTE}. A node that names none is open to the clients of embedded servers; the client of an
- * agent has to register it in its own name first. Without certificates every node is open.
+ * {@link Node#CLIENT_ATTRIBUTE}. A node that names none is open to every client, and without certificates every node
+ * is.
  *
  * @param warnedClientIds the clients that were logged for using an open node; each is logged once
  */
@@ -57,7 +57,7 @@ record ClientScope(Principal principal, Object request, StateView view, Set<Long
     public @Nullable Refusal checkRegistration(Node node) {
         NodeRow stored = view.node(node.id());
         Refusal refusal = stored == null || ownerOf(stored.node()) == null ? null : check(stored.node());
-        return refusal != null ? refusal : check(node);
+        return refusal != null ? refusal : check(principal.claim(node));
     }
 
     @Override
@@ -73,9 +73,6 @@ record ClientScope(Principal principal, Object request, StateView view, Set<Long
         String owner = ownerOf(node);
         if (owner != null) {
             return Refusal.of(RefusalCode.NODE_OF_OTHER_CLIENT, node.id(), owner, clientId);
-        }
-        if (principal.kind() == Principal.Kind.NODE) {
-            return Refusal.of(RefusalCode.NODE_OF_NO_CLIENT, node.id(), clientId, Node.CLIENT_ATTRIBUTE);
         }
         if (warnedClientIds.size() < WARNED_MAX && warnedClientIds.add(clientId)) {
             LOG.log(

@@ -1,6 +1,9 @@
 package dev.steppe.access;
 
 import dev.steppe.command.Role;
+import dev.steppe.model.node.Node;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The sender of a request, as its entrance has identified it.
@@ -11,16 +14,23 @@ public record Principal(Kind kind, long clientId) {
     /** This process, or another server of the region. */
     public static final Principal SERVER = new Principal(Kind.SERVER, 0);
 
+    /** Whoever uses the HTTP API with a certificate of the cluster that names no member. */
+    public static final Principal OPERATOR = new Principal(Kind.OPERATOR, 0);
+
     /** A server of another region. */
     public static final Principal OTHER_REGION = new Principal(Kind.OTHER_REGION, 0);
 
-    /** The kinds of senders. */
+    /** A client on this machine, where there are no certificates. */
+    public static final Principal LOCAL_CLIENT = client(0);
+
+    /** The kinds of senders; {@link #has} gives each its roles. */
     public enum Kind {
         SERVER,
+        OPERATOR,
         OTHER_REGION,
-        /** A client of embedded servers. */
+        /** A client of embedded servers, or of an agent without certificates. */
         CLIENT,
-        /** A client of agents. */
+        /** The holder of a client certificate at an agent. */
         NODE
     }
 
@@ -34,10 +44,20 @@ public record Principal(Kind kind, long clientId) {
         return new Principal(Kind.NODE, clientId);
     }
 
+    /** The node as this sender registers it: the client of an agent becomes the owner of a node that names none. */
+    public Node claim(Node node) {
+        if (kind != Kind.NODE || node.attributes().containsKey(Node.CLIENT_ATTRIBUTE)) {
+            return node;
+        }
+        SortedMap<String, String> attributes = new TreeMap<>(node.attributes());
+        attributes.put(Node.CLIENT_ATTRIBUTE, Long.toString(clientId));
+        return node.toBuilder().attributes(attributes).build();
+    }
+
     /** Whether the sender may act in {@code role}. */
     public boolean has(Role role) {
         return switch (kind) {
-            case SERVER -> role == Role.NODE || role == Role.JOB_OWNER || role == Role.OPERATOR;
+            case SERVER, OPERATOR -> role == Role.NODE || role == Role.JOB_OWNER || role == Role.OPERATOR;
             case OTHER_REGION -> role == Role.REGION;
             case CLIENT -> role == Role.NODE || role == Role.JOB_OWNER;
             case NODE -> role == Role.NODE;

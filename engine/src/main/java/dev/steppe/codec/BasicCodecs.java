@@ -11,7 +11,9 @@ import java.util.SortedMap;
 public final class BasicCodecs {
     static final ValueCodec<String> TEXT = ValueCodec.of((value, out) -> out.text(value), WireReader::text);
     static final ValueCodec<List<String>> TEXTS = TEXT.rows();
-    static final ValueCodec<SortedMap<String, String>> TEXT_MAP = TEXT.byName();
+    /** Texts by name. */
+    public static final ValueCodec<SortedMap<String, String>> TEXT_MAP = TEXT.byName();
+
     static final ValueCodec<Integer> NUMBER = ValueCodec.of((value, out) -> out.var(value), WireReader::number);
     static final ValueCodec<Boolean> FLAG = ValueCodec.of((value, out) -> out.flag(value), WireReader::flag);
 

@@ -52,10 +52,13 @@ import dev.steppe.gateway.GatewayMessage.Variables;
 import dev.steppe.gateway.GatewayMessage.VariablesMark;
 import dev.steppe.gateway.GatewayMessage.Watch;
 import dev.steppe.gateway.GatewayMessage.WatchVariables;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.RolloutVerb;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -96,6 +99,7 @@ public final class GatewayCodec {
     private static final int ASSIGNMENT_CHANGES = 23;
     private static final int CHANGED_VARIABLES = 24;
     private static final int ROLLOUT = 27;
+    private static final int REFUSED_WITH_CODE = 28;
     /** Requests that found no number below {@link #ACCEPTED}, from here on. */
     private static final int READ = 32;
 
@@ -136,6 +140,36 @@ public final class GatewayCodec {
             encodeAnswer(answer, buffer);
         }
         return writer.offset() - offset;
+    }
+
+    /**
+     * The same for a peer that has announced {@code peerLevel}. An older build would not know the code of a refusal,
+     * and gets its message.
+     */
+    public int encode(Answer answer, int peerLevel, MutableDirectBuffer buffer, int offset) {
+        return encode(
+                peerLevel < ApplyRule.NEWEST_LEVEL && answer instanceof Refused refused
+                        ? new Refused(refused.requestId(), refused.sentence())
+                        : answer,
+                buffer,
+                offset);
+    }
+
+    private void encodeRefusal(long requestId, Refusal refusal) {
+        if (refusal.code() == RefusalCode.UNSPECIFIED) {
+            writer.u8(REFUSED).i64(requestId).text(refusal.message());
+        } else {
+            writer.u8(REFUSED_WITH_CODE).i64(requestId).word(refusal.code());
+            BasicCodecs.TEXT_MAP.put(refusal.arguments(), writer);
+        }
+    }
+
+    private Refusal decodeRefusal() throws MalformedBytes {
+        RefusalCode code = reader.word(RefusalCode.class);
+        if (code == RefusalCode.UNSPECIFIED) {
+            throw new MalformedBytes("a refusal without a code in the form of those with one");
+        }
+        return new Refusal(code, BasicCodecs.TEXT_MAP.take(reader));
     }
 
     private void encodeRequest(Ask ask, MutableDirectBuffer buffer) {
@@ -208,7 +242,7 @@ public final class GatewayCodec {
         if (answer instanceof Accepted accepted) {
             writer.u8(ACCEPTED).i64(accepted.requestId()).i64(accepted.index()).i64(accepted.version());
         } else if (answer instanceof Refused refused) {
-            writer.u8(REFUSED).i64(refused.requestId()).text(refused.sentence());
+            encodeRefusal(refused.requestId(), refused.refusal());
         } else if (answer instanceof Busy busy) {
             writer.u8(BUSY).i64(busy.requestId());
         } else if (answer instanceof NotLeader notLeader) {
@@ -384,6 +418,7 @@ public final class GatewayCodec {
         return switch (kind) {
             case ACCEPTED -> new Accepted(requestId, reader.i64(), reader.i64());
             case REFUSED -> new Refused(requestId, reader.text());
+            case REFUSED_WITH_CODE -> new Refused(requestId, decodeRefusal());
             case BUSY -> new Busy(requestId);
             case NOT_LEADER -> new NotLeader(requestId, reader.i32());
             case UNKNOWN -> new Unknown(requestId, reader.text());

@@ -14,6 +14,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -108,10 +109,7 @@ final class Assignments {
                         row.origin().jobCreateIndex(),
                         row.origin().jobVersion());
         return row == null || version == null
-                ? new Refused(
-                        request.requestId(),
-                        "allocation " + request.allocation() + " or its version of the job does not exist any more:"
-                                + " request the assignments of the node again")
+                ? new Refused(request.requestId(), Refusal.of(RefusalCode.SPEC_NOT_FOUND, request.allocation()))
                 : new GatewayMessage.Spec(
                         request.requestId(), version.version(), row.origin().deploymentId(), version.spec());
     }

@@ -3,6 +3,8 @@ package dev.steppe.leader;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -19,26 +21,25 @@ final class EvaluationDeletion {
 
     private EvaluationDeletion() {}
 
-    /** Why nothing is deleted, one sentence; empty if everything can be. */
-    static String refusal(List<Long> ids, StateView view) {
+    /** Why nothing is deleted; null if everything can be. */
+    static @Nullable Refusal refusal(List<Long> ids, StateView view) {
         if (!view.config().pausesPlanning()) {
-            return "evaluations can be deleted only while planning is paused: set PauseEvalBroker first";
+            return Refusal.of(RefusalCode.PLANNING_NOT_PAUSED);
         }
         if (ids.size() > ROWS_MAX) {
-            return ids.size() + " evaluations are too many for one request: name at most " + ROWS_MAX;
+            return Refusal.of(RefusalCode.TOO_MANY_EVALUATIONS, ids.size(), ROWS_MAX);
         }
         for (long id : ids) {
             Evaluation row = view.evaluation(id);
             if (row == null) {
-                return "evaluation " + id + " does not exist";
+                return Refusal.of(RefusalCode.EVALUATION_NOT_FOUND, id);
             }
             long untilIndex = row.status().isTerminal() ? row.modifyIndex() : view.index();
             if (view.isPlacedBetween(row.job(), row.createIndex(), untilIndex)) {
-                return "evaluation " + id + " placed allocations that still exist: it is deleted with them, by the"
-                        + " garbage collection";
+                return Refusal.of(RefusalCode.EVALUATION_IN_USE, id);
             }
         }
-        return "";
+        return null;
     }
 
     /** Ends those that are open, by the leader of {@code term}; null if none is. */

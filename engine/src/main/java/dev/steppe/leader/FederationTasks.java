@@ -1,5 +1,7 @@
 package dev.steppe.leader;
 
+import dev.steppe.access.Authorizer;
+import dev.steppe.access.Principal;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage;
@@ -8,6 +10,8 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Submit;
 import dev.steppe.gateway.GatewayMessage.Unknown;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.raft.api.ReadListener;
@@ -66,6 +70,7 @@ public final class FederationTasks {
     private final FederationState state;
     private final FederationOutput output = new FederationOutput();
     private final Proposals proposals;
+    private final Authorizer authorizer = new Authorizer();
     private final Mailbox<LeaderMessage.Internal> leaderInbox;
     private final Published<StateView> published;
     private final Map<Long, Submission> submissions = new HashMap<>();
@@ -177,7 +182,17 @@ public final class FederationTasks {
     }
 
     void onMessage(RegionMessage message, PeerIdentity peer) {
-        state.received(peer.region(), (int) peer.memberId(), message, raft.logTimeMs(), output);
+        int memberId = (int) peer.memberId();
+        if (message instanceof RegionMessage.CommandRequest request) {
+            Refusal refusal = authorizer.authorize(Principal.OTHER_REGION, request.command(), published.get());
+            if (refusal != null) {
+                RegionMessage answer =
+                        new RegionMessage.CommandAnswer(request.id(), VerbOutcome.REFUSED, null, refusal.message());
+                execute(new Effect.Send(peer.region(), memberId, answer));
+                return;
+            }
+        }
+        state.received(peer.region(), memberId, message, raft.logTimeMs(), output);
         execute();
     }
 

@@ -7,6 +7,8 @@ import dev.steppe.command.CommandOutcome.NodesReported;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +109,7 @@ final class ReportQueue {
                 one.answered()
                         .accept(
                                 isUnknown
-                                        ? new Refused(one.requestId(), "node " + nodeId + " does not exist")
+                                        ? new Refused(one.requestId(), Refusal.of(RefusalCode.NODE_NOT_FOUND, nodeId))
                                         : Responses.applied(one.requestId(), outcome));
             }
         }

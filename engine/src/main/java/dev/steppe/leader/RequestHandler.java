@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.access.Principal;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.CommandRules;
@@ -12,6 +13,7 @@ import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -85,7 +87,7 @@ public final class RequestHandler {
         } else if (ask instanceof GatewayMessage.Steer steer) {
             steer(steer, view, answered);
         } else if (ask instanceof GatewayMessage.Propose propose) {
-            propose(propose, request.isRemote(), view, level, answered);
+            propose(propose, request.principal(), view, level, answered);
         }
     }
 
@@ -96,8 +98,8 @@ public final class RequestHandler {
 
     /** Deletes evaluations; {@code term} is that of this leader. */
     void delete(GatewayMessage.DeleteEvaluations delete, long term, StateView view, Consumer<Answer> answered) {
-        String refusal = EvaluationDeletion.refusal(delete.evaluations(), view);
-        if (!refusal.isEmpty()) {
+        Refusal refusal = EvaluationDeletion.refusal(delete.evaluations(), view);
+        if (refusal != null) {
             answered.accept(new Refused(delete.requestId(), refusal));
             return;
         }
@@ -162,12 +164,15 @@ public final class RequestHandler {
     }
 
     private void propose(
-            GatewayMessage.Propose propose, boolean isRemote, StateView view, int level, Consumer<Answer> answered) {
-        Command command = propose.command();
+            GatewayMessage.Propose propose, Principal sender, StateView view, int level, Consumer<Answer> answered) {
+        Command command = propose.command() instanceof Command.RegisterNodes register
+                ? new Command.RegisterNodes(
+                        register.nodes().stream().map(sender::claim).toList())
+                : propose.command();
         Refusal refusal = CommandTable.of(command).checkLevel(command, level);
         if (refusal == null) {
             // A report that came over a link has been decoded, and can be again.
-            refusal = isRemote && command instanceof Command.ReportAllocations
+            refusal = sender.kind() != Principal.Kind.SERVER && command instanceof Command.ReportAllocations
                     ? validator.violation(command, view, pendingRegistrations)
                     : validator.refusal(command, view, pendingRegistrations);
         }
@@ -197,16 +202,15 @@ public final class RequestHandler {
     private void steer(GatewayMessage.Steer steer, StateView view, Consumer<Answer> answered) {
         Deployment open = newestOpen(steer, view);
         if (open == null) {
-            answered.accept(new Refused(
-                    steer.requestId(), "job " + steer.job() + " has no open deployment in region " + region));
+            answered.accept(
+                    new Refused(steer.requestId(), Refusal.of(RefusalCode.NO_OPEN_DEPLOYMENT, steer.job(), region)));
             return;
         }
         RolloutMembership membership = open.membership();
         boolean isSteerable = steer.verb() == RolloutVerb.UNBLOCK || steer.verb() == RolloutVerb.FAIL;
         if (!isSteerable || (membership == null && steer.verb() == RolloutVerb.UNBLOCK)) {
-            answered.accept(new Refused(
-                    steer.requestId(),
-                    "an operator may fail an open deployment, or unblock one of a rollout, not " + steer.verb()));
+            answered.accept(
+                    new Refused(steer.requestId(), Refusal.of(RefusalCode.VERB_NOT_FOR_OPERATORS, steer.verb())));
         } else if (membership == null) {
             propose(steer.requestId(), new Command.FailDeployment(open.id(), StatusReason.OPERATOR, ""), answered);
         } else {

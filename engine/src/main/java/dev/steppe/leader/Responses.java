@@ -7,6 +7,8 @@ import dev.steppe.gateway.GatewayMessage.ConditionFailed;
 import dev.steppe.gateway.GatewayMessage.NotLeader;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Unknown;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.VerbOutcome;
 
 /** Converts the outcomes of commands to answers for clients. */
@@ -52,7 +54,7 @@ final class Responses {
         String reason = moved.deployment() == null
                 ? "there is no such deployment here"
                 : "the deployment is " + moved.deployment().status().text();
-        return new Refused(requestId, "the rollout cannot be moved: " + reason);
+        return new Refused(requestId, Refusal.of(RefusalCode.ROLLOUT_NOT_MOVED, reason));
     }
 
     /** The answer if its command was not applied. */

@@ -1,5 +1,6 @@
 package dev.steppe.server;
 
+import dev.steppe.access.Principal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.gateway.GatewayCodec;
@@ -8,6 +9,7 @@ import dev.steppe.gateway.ServerListener;
 import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.RegionMessageCodec;
@@ -80,6 +82,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
 
     /** Listens, and connects to every server of every other region. */
     void open() throws OperatingFault {
+        transport.announceLevel(ApplyRule.NEWEST_LEVEL);
         transport.listen(config.lanes().address(), PeerPolicy.byRegionAndRole(this::refusalOf), new Listener());
         for (RegionLane region : config.lanes().regions()) {
             if (!region.region().equals(config.region())) {
@@ -124,6 +127,18 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         return link.peer().role() == PeerRole.SERVER && link.peer().region().equals(config.region());
     }
 
+    /** Who sends requests over a link of this region. */
+    private Principal principalOf(Link link) {
+        if (isMember(link)) {
+            return Principal.SERVER;
+        }
+        if (!hasCertificates) {
+            return Principal.LOCAL_CLIENT;
+        }
+        long clientId = link.peer().memberId();
+        return config.lanes().clientsOwnJobs() ? Principal.client(clientId) : Principal.node(clientId);
+    }
+
     private boolean isOfOtherRegion(Link link) {
         return link.peer().role() == PeerRole.SERVER && !isMember(link);
     }
@@ -142,7 +157,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         if (failStop.isStopped()) {
             return;
         }
-        int lengthBytes = gateway.encode(answer, scratch, 0);
+        int lengthBytes = gateway.encode(answer, link.peerLevel(), scratch, 0);
         if (lengthBytes > link.frameMaxBytes()) {
             String sentence = "the answer has " + lengthBytes + " bytes, and a frame takes " + link.frameMaxBytes()
                     + ": request less at once";
@@ -242,9 +257,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         }
 
         private void handleRequest(Link link, GatewayMessage.Ask ask) {
-            boolean isRemote = !isMember(link);
-            long clientId = isRemote && hasCertificates ? link.peer().memberId() : 0;
-            if (!leader.post(new LeaderMessage.Request(ask, isRemote, clientId, answer -> answer(link, answer)))) {
+            if (!leader.post(new LeaderMessage.Request(ask, principalOf(link), answer -> answer(link, answer)))) {
                 int lengthBytes = gatewayReader.encode(new GatewayMessage.Busy(ask.requestId()), busy, 0);
                 if (link.offer(busy, 0, lengthBytes) != OfferVerdict.SENT) {
                     link.close();

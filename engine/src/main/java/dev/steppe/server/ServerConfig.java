@@ -45,10 +45,17 @@ public record ServerConfig(
      * @param address where this server listens, {@code host:port}; empty = it does not listen
      * @param regions every region of the federation with the addresses of its servers, this region included. Servers of
      *     this region that are not listed are reached on the port after their Raft port
+     * @param clientsOwnJobs whether the certificate of a client may also submit, change and stop jobs; if not, it
+     *     speaks for its own node only. Without certificates every client may
      */
-    public record Lanes(long federationId, String address, List<RegionLane> regions) {
+    public record Lanes(long federationId, String address, List<RegionLane> regions, boolean clientsOwnJobs) {
         /** No listening, no other region. */
         public static final Lanes NONE = new Lanes(1, "", List.of());
+
+        /** With clients that may own jobs. */
+        public Lanes(long federationId, String address, List<RegionLane> regions) {
+            this(federationId, address, regions, true);
+        }
 
         /** Takes an ordered copy. */
         public Lanes {

@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.steppe.codec.AnyRecords;
 import dev.steppe.codec.MalformedBytes;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.RolloutReport;
 import java.util.HexFormat;
 import java.util.List;
@@ -78,6 +81,23 @@ final class GatewayCodecTest {
         } catch (MalformedBytes refused) {
             assertFalse(refused.getMessage().isEmpty());
         }
+    }
+
+    @Example
+    void sendsTheCodeOfARefusalOnlyToBuildsThatKnowIt() throws MalformedBytes {
+        Refusal refusal = Refusal.of(RefusalCode.DEPLOYMENT_NOT_FOUND, 7);
+        GatewayMessage.Refused refused = new GatewayMessage.Refused(1, refusal);
+        assertEquals(refusal, received(refused, ApplyRule.NEWEST_LEVEL));
+        assertEquals(Refusal.ofMessage("deployment 7 does not exist"), received(refused, 1));
+        assertEquals(
+                "011c0100000000000000284445504c4f594d454e545f4e4f545f464f554e44" + "02146465706c6f796d656e740237",
+                HexFormat.of().formatHex(bytes(refused)));
+    }
+
+    private Refusal received(GatewayMessage.Refused refused, int peerLevel) throws MalformedBytes {
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        int lengthBytes = codec.encode(refused, peerLevel, buffer, 0);
+        return ((GatewayMessage.Refused) codec.decode(buffer, 0, lengthBytes)).refusal();
     }
 
     /** Other builds read these bytes. */

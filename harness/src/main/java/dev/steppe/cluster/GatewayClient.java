@@ -7,6 +7,7 @@ import dev.steppe.gateway.GatewayMessage.ServerPlace;
 import dev.steppe.gateway.LeaderRequests;
 import dev.steppe.gateway.LinkEvent;
 import dev.steppe.gateway.ServerListener;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.WakeableAgent;
 import dev.steppe.runtime.WakeupSignal;
@@ -57,6 +58,7 @@ public final class GatewayClient implements WakeableAgent {
         this.name = name;
         this.servers = List.copyOf(servers);
         this.transport = transport;
+        transport.announceLevel(ApplyRule.NEWEST_LEVEL);
         this.clock = clock;
         requests = new LeaderRequests(
                 new LeaderRequests.Route() {}, new LeaderRequests.Patience(patienceMs, patienceMs, true), this::nowMs);

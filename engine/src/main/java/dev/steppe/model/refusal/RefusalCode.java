@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * The reasons for a {@link Refusal}, each with its message. The names of codes and of their parameters are part of the
- * wire format; messages may be reworded, and later builds add codes.
+ * wire format; messages may be reworded. New codes come with a new apply level, because only peers of the same or a
+ * higher level are sent codes.
  */
 public enum RefusalCode {
     /** The refusal of another build or of a plugin, which has no code that this build knows. */
@@ -26,9 +27,6 @@ public enum RefusalCode {
             Category.FORBIDDEN,
             "node {node} belongs to client {owner}, and this is the certificate of client {client}: use that of client"
                     + " {owner}, or begin with an empty data directory"),
-    NODE_OF_NO_CLIENT(
-            Category.FORBIDDEN,
-            "node {node} does not name client {client} in {attribute}: a client speaks for its node only"),
     ALLOCATION_OF_OTHER_CLIENT(
             Category.FORBIDDEN, "allocation {allocation} does not run on the machine of this client"),
 
@@ -91,6 +89,10 @@ public enum RefusalCode {
     NODES_UNKNOWN(Category.NOT_FOUND, "node {node} and {others} more do not exist; nothing was changed"),
     NODE_NOT_REGISTERED(Category.NOT_FOUND, "node {node} is not registered; register it again"),
     NODES_NOT_REGISTERED(Category.NOT_FOUND, "node {node} and {others} more are not registered; register them again"),
+    SPEC_NOT_FOUND(
+            Category.NOT_FOUND,
+            "allocation {allocation} or its version of the job does not exist any more: request the assignments of the"
+                    + " node again"),
     ALLOCATION_UNKNOWN(Category.NOT_FOUND, "allocation {allocation} does not exist; nothing was changed"),
     ALLOCATIONS_UNKNOWN(
             Category.NOT_FOUND, "allocation {allocation} and {others} more do not exist; nothing was changed"),
@@ -98,7 +100,24 @@ public enum RefusalCode {
             Category.WRONG_STATE, "{nodes} nodes of {jobs} jobs change at once; name fewer nodes in one entry"),
     NODE_NOT_FOUND(Category.NOT_FOUND, "node {node} does not exist"),
 
+    // Evaluations
+    PLANNING_NOT_PAUSED(
+            Category.WRONG_STATE,
+            "evaluations can be deleted only while planning is paused: set PauseEvalBroker first"),
+    TOO_MANY_EVALUATIONS(
+            Category.INVALID_REQUEST, "{count} evaluations are too many for one request: name at most {limit}"),
+    EVALUATION_NOT_FOUND(Category.NOT_FOUND, "evaluation {evaluation} does not exist"),
+    EVALUATION_IN_USE(
+            Category.WRONG_STATE,
+            "evaluation {evaluation} placed allocations that still exist: it is deleted with them, by the garbage"
+                    + " collection"),
+
     // Deployments and rollouts
+    NO_OPEN_DEPLOYMENT(Category.WRONG_STATE, "job {job} has no open deployment in region {region}"),
+    VERB_NOT_FOR_OPERATORS(
+            Category.INVALID_REQUEST,
+            "an operator may fail an open deployment, or unblock one of a rollout, not {verb}"),
+    ROLLOUT_NOT_MOVED(Category.WRONG_STATE, "the rollout cannot be moved: {reason}"),
     ROLLOUT_NOT_FOUND(Category.NOT_FOUND, "rollout {rollout} of job {job} is not here"),
     STAGED_JOB_OF_ONE_REGION(
             Category.INVALID_JOB, "Multiregion is missing; a job of one region is submitted, not staged"),

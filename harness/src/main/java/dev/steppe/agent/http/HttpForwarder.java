@@ -113,9 +113,9 @@ final class HttpForwarder {
         loops.runOnContext(start -> sockets.connect(options)
                 .onFailure(fault -> refuseSocket(address, fault, exchange))
                 .onSuccess(remote -> {
-                    if (hasTls && !HttpTls.isMember(remote)) {
+                    if (hasTls && !HttpTls.mayAnswer(remote, uri)) {
                         remote.close();
-                        exchange.answer(Answers.text(UNREACHABLE, noMember(address)));
+                        exchange.answer(Answers.text(UNREACHABLE, wrongCertificate(address)));
                         return;
                     }
                     remote.pause();
@@ -143,8 +143,8 @@ final class HttpForwarder {
         }
     }
 
-    private static String noMember(String address) {
-        return "the agent at " + address + " has no certificate of a member";
+    private static String wrongCertificate(String address) {
+        return "the agent at " + address + " has no certificate of a member that may answer this request";
     }
 
     /** Reads a JSON object from the agent at {@code address}; null if it does not answer soon. */
@@ -153,7 +153,7 @@ final class HttpForwarder {
             return CompletableFuture.completedFuture(null);
         }
         return client.request(options(address, HttpMethod.GET, path).setTimeout(READ_MAX_MS))
-                .compose(sent -> hasTls && !HttpTls.isMember(sent.connection())
+                .compose(sent -> hasTls && !HttpTls.mayAnswer(sent.connection(), path)
                         ? Future.failedFuture("no certificate of a member")
                         : sent.send())
                 .compose(response -> response.statusCode() == OK
@@ -172,8 +172,8 @@ final class HttpForwarder {
             throw new RequestRefused(UNREACHABLE, "nothing is passed on to " + address);
         }
         return client.request(options(address, HttpMethod.valueOf(method), path).setTimeout(CHANGE_MAX_MS))
-                .compose(sent -> hasTls && !HttpTls.isMember(sent.connection())
-                        ? Future.failedFuture(new RequestRefused(UNREACHABLE, noMember(address)))
+                .compose(sent -> hasTls && !HttpTls.mayAnswer(sent.connection(), path)
+                        ? Future.failedFuture(new RequestRefused(UNREACHABLE, wrongCertificate(address)))
                         : sent.send())
                 .compose(response -> response.body()
                         .<@Nullable JsonNode>compose(body -> response.statusCode() == OK
@@ -211,9 +211,9 @@ final class HttpForwarder {
     }
 
     private void send(String address, HttpClientRequest sent, Request request, Exchange exchange) {
-        if (hasTls && !HttpTls.isMember(sent.connection())) {
+        if (hasTls && !HttpTls.mayAnswer(sent.connection(), request.path())) {
             sent.reset();
-            exchange.answer(Answers.text(UNREACHABLE, noMember(address)));
+            exchange.answer(Answers.text(UNREACHABLE, wrongCertificate(address)));
             return;
         }
         exchange.onClosed(sent::reset);

@@ -1,5 +1,6 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.access.Principal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.PeerName;
 import dev.steppe.transport.PeerRole;
@@ -54,7 +55,7 @@ final class HttpTls {
                 .setTrustOptions(trust());
     }
 
-    /** An address states where an agent is, and its certificate who it is: {@link #isMember} checks that. */
+    /** An address states where an agent is, and its certificate who it is: {@link #mayAnswer} checks that. */
     void secure(HttpClientOptions options) {
         options.setSsl(true).setVerifyHost(false).setKeyCertOptions(key()).setTrustOptions(trust());
     }
@@ -93,33 +94,44 @@ final class HttpTls {
         return new PemTrustOptions().addCertPath(files.authorities().toString());
     }
 
-    /** Whether whoever has opened the connection may use the API. */
-    static boolean isPermitted(HttpConnection connection) {
+    /** Who has opened the connection; null if its certificate has a name that is not of this project. */
+    static @Nullable Principal principal(HttpConnection connection) {
         try {
-            return name(connection.peerCertificates())
-                    .map(name -> name.role() != PeerRole.CLIENT)
-                    .orElse(true);
+            return name(connection.peerCertificates()).map(HttpTls::principal).orElse(Principal.OPERATOR);
         } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
-            return false;
+            return null;
         }
     }
 
-    /** Whether a server or a client has accepted the connection. */
-    static boolean isMember(HttpConnection connection) {
+    /** Over HTTP, servers of every region pass on what operators request. */
+    private static Principal principal(PeerName name) {
+        return name.role() == PeerRole.CLIENT ? Principal.node(name.memberId()) : Principal.SERVER;
+    }
+
+    /**
+     * Whether the agent that has accepted the connection may answer a request for {@code path}: a server, or a client
+     * if the request is about its machine. Otherwise a client that took the address of a server would get its jobs.
+     */
+    static boolean mayAnswer(HttpConnection connection, String path) {
         try {
-            return name(connection.peerCertificates()).isPresent();
+            return mayAnswer(name(connection.peerCertificates()), path);
         } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
             return false;
         }
     }
 
     /** The same for a WebSocket. */
-    static boolean isMember(WebSocket socket) {
+    static boolean mayAnswer(WebSocket socket, String path) {
         try {
-            return name(socket.peerCertificates()).isPresent();
+            return mayAnswer(name(socket.peerCertificates()), path);
         } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
             return false;
         }
+    }
+
+    private static boolean mayAnswer(Optional<PeerName> name, String path) {
+        boolean isOfMachine = path.startsWith(TaskRoutes.PREFIX) || path.startsWith(MonitorRoute.PATH);
+        return name.isPresent() && (name.get().role() == PeerRole.SERVER || isOfMachine);
     }
 
     private static Optional<PeerName> name(@Nullable List<Certificate> chain)

@@ -1,7 +1,10 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.access.Authorizer;
+import dev.steppe.access.Principal;
 import dev.steppe.agent.http.OpenConnections.Verdict;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Role;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -91,7 +94,7 @@ final class VertxHttpServer implements HttpServer {
             VertxExchange exchange = new VertxExchange(request, loops.getOrCreateContext(), binding.responses());
             if (refused.contains(request.connection())) {
                 exchange.answerAndClose(TOO_MANY, connections.sentence() + ": close one, and try again");
-            } else if (tls == null || HttpTls.isPermitted(request.connection())) {
+            } else if (tls == null || isAuthorized(request.connection())) {
                 new VertxRequestReader(request, exchange, binding.requests(), binding.bodyMaxBytes(), handler).start();
             } else {
                 exchange.answerAndClose(
@@ -117,6 +120,12 @@ final class VertxHttpServer implements HttpServer {
                             : "the HTTP server does not start: " + cause,
                     e);
         }
+    }
+
+    /** Every route is listed for operators. Decided before the body is read, and before anything is passed on. */
+    private static boolean isAuthorized(HttpConnection connection) {
+        Principal principal = HttpTls.principal(connection);
+        return principal != null && Authorizer.isUnrestricted(principal, Role.OPERATOR);
     }
 
     private static void admit(

@@ -88,7 +88,7 @@ final class ServerRole implements AutoCloseable {
         return new ServerConfig(
                 raft,
                 config.directory().resolve("server"),
-                new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes),
+                new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes, false),
                 ServerDefaults.work(own.plannerCount()),
                 own.watcher().settings(),
                 own.watcher().name());

@@ -14,10 +14,12 @@ import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.PeerIdentity;
@@ -27,6 +29,7 @@ import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
 import dev.steppe.transport.tls.TlsConfig;
 import dev.steppe.transport.tls.TlsCredentials;
+import dev.steppe.waiting.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +49,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class NodeOwnerTest {
     private static final long PATIENCE_MS = 30_000;
     private static final long POLL_NS = 100_000;
+
+    private static final String JOB = """
+            {"ID": "j", "TaskGroups": [{"Name": "g", "Tasks": [
+              {"Name": "t", "Driver": "exec", "Config": {"command": "/bin/true"}}]}]}""";
 
     @TempDir
     private Path directory;
@@ -101,6 +108,14 @@ final class NodeOwnerTest {
                     assertInstanceOf(GatewayMessage.Refused.class, ask(ask)).sentence());
         }
 
+        void assertRefused(RefusalCode code, LongFunction<Ask> request) {
+            assertEquals(
+                    code,
+                    assertInstanceOf(GatewayMessage.Refused.class, ask(request))
+                            .refusal()
+                            .code());
+        }
+
         @Override
         public void close() {
             servers.onClose();
@@ -125,6 +140,7 @@ final class NodeOwnerTest {
         authority.issue("server", new Names("sched://steppe/global/server/1", hosts), 1);
         authority.issue("client-1", new Names("sched://steppe/global/client/1", hosts), 1);
         authority.issue("client-2", new Names("sched://steppe/global/client/2", hosts), 1);
+        authority.issue("operator", new Names("", hosts), 1);
         Path file = Files.writeString(directory.resolve("server.hcl"), """
                 data_dir = "DIR/data"
                 ports { http = %d }
@@ -143,18 +159,24 @@ final class NodeOwnerTest {
                 AgentConfigReader.read(List.of(file), Map.of(), Map.of()).config(), world);
     }
 
-    /** Runs a job on {@code n1}, the only node. */
-    private static AllocationId placed(Machine machine) {
-        JobReading job = JobDocumentReader.read(
-                "{\"ID\": \"j\", \"TaskGroups\": [{\"Name\": \"g\", \"Tasks\": [{\"Name\": \"t\", \"Driver\": \"exec\"}]}]}"
-                        .getBytes(StandardCharsets.UTF_8));
-        machine.ask(id -> new GatewayMessage.Submit(id, ((JobReading.Accepted) job).job(), -1, 0));
-        while (true) {
-            if (machine.ask(id -> new GatewayMessage.Sync(id, List.of("n1"))) instanceof GatewayMessage.Assigned found
-                    && !found.assignments().isEmpty()) {
-                return found.assignments().get(0).id();
-            }
-        }
+    private static Job job() {
+        return ((JobReading.Accepted) JobDocumentReader.read(JOB.getBytes(StandardCharsets.UTF_8))).job();
+    }
+
+    /** An operator runs a job on {@code n1}, the only node. */
+    private AllocationId placed(AgentProcess server, Machine machine) throws Exception {
+        assertEquals(200, status("operator", server, "{\"Job\": " + JOB + "}"));
+        Answer assigned = Eventually.value(
+                () -> machine.ask(id -> new GatewayMessage.Sync(id, List.of("n1"))),
+                answer -> answer instanceof GatewayMessage.Assigned found
+                        && !found.assignments().isEmpty());
+        return ((GatewayMessage.Assigned) assigned).assignments().get(0).id();
+    }
+
+    private int status(String holder, AgentProcess server, String submission) throws Exception {
+        return new OperatorClient(server.address(), directory, holder)
+                .send("PUT", "/v1/jobs", submission)
+                .statusCode();
     }
 
     @Test
@@ -177,14 +199,22 @@ final class NodeOwnerTest {
             assertInstanceOf(
                     GatewayMessage.Renewed.class, first.ask(id -> new GatewayMessage.Renew(id, List.of("n1"))));
 
-            AllocationId placed = placed(first);
+            AllocationId placed = placed(serving, first);
             second.assertRefused(id -> new GatewayMessage.ReadSpec(id, placed));
             assertInstanceOf(GatewayMessage.Spec.class, first.ask(id -> new GatewayMessage.ReadSpec(id, placed)));
 
-            // A program of the first release names no client, and goes on.
+            Job job = job();
+            first.assertRefused(RefusalCode.FORBIDDEN_TO_NODES, id -> new GatewayMessage.Submit(id, job, -1, 0));
+            first.assertRefused(
+                    RefusalCode.FORBIDDEN_TO_NODES,
+                    id -> new GatewayMessage.Propose(id, new Command.PurgeJob(job.key(), 0)));
+            assertEquals(403, status("client-1", serving, "{\"Job\": " + JOB + "}"));
+
+            // A program that names no client goes on, as the owner of its node.
             assertInstanceOf(GatewayMessage.Accepted.class, first.ask(register("old", Map.of())));
             assertInstanceOf(
-                    GatewayMessage.Renewed.class, second.ask(id -> new GatewayMessage.Renew(id, List.of("old"))));
+                    GatewayMessage.Renewed.class, first.ask(id -> new GatewayMessage.Renew(id, List.of("old"))));
+            second.assertRefused(RefusalCode.NODE_OF_OTHER_CLIENT, id -> new GatewayMessage.Renew(id, List.of("old")));
         }
     }
 }
