@@ -219,6 +219,29 @@ final class AllocationRunner {
         advance();
     }
 
+    /** Stops the tasks without the delays of the group and of the tasks, if it is stopping. */
+    void skipShutdownDelay() {
+        if (isStopping) {
+            isDelayed = false;
+            tasks.values().forEach(TaskRunner::skipShutdownDelay);
+            advance();
+        }
+    }
+
+    /** Stops the tasks, and then goes through their phases again. Returns false if the allocation is ending. */
+    boolean restartAll(String message) {
+        if (isEnding()) {
+            return false;
+        }
+        isAdvancing = true; // No task starts before all are rewinding.
+        tasks.values().stream()
+                .filter(task -> task.life().phase() != Phase.POSTSTOP)
+                .forEach(task -> task.rewind(message));
+        isAdvancing = false;
+        advance();
+        return true;
+    }
+
     /** Whether nothing of it runs, or will run again. */
     boolean isDead() {
         return tasks.values().stream().allMatch(TaskRunner::isDead);
@@ -274,14 +297,17 @@ final class AllocationRunner {
     }
 
     private void begin() {
+        if (any(TaskRunner::isRewinding)) {
+            return;
+        }
         start(Phase.PRESTART);
         boolean isPrestartDone = all(task -> task.life().phase() != Phase.PRESTART
-                || (task.life().sidecar() ? task.isRunning() || task.history().hasStarted() : task.isDead()));
+                || (task.life().sidecar() ? task.isRunning() || task.hasStarted() : task.isDead()));
         if (!isPrestartDone) {
             return;
         }
         start(Phase.MAIN);
-        if (all(task -> task.life().phase() != Phase.MAIN || task.history().hasStarted())) {
+        if (all(task -> task.life().phase() != Phase.MAIN || task.hasStarted())) {
             limitDuration();
             checks.start();
             start(Phase.POSTSTART);

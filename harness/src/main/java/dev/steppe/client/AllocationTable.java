@@ -149,6 +149,13 @@ final class AllocationTable {
         }
     }
 
+    void skipShutdownDelay(AllocationId id) {
+        AllocationRunner runner = runners.get(id);
+        if (runner != null) {
+            runner.skipShutdownDelay();
+        }
+    }
+
     void forget(AllocationId id) {
         AllocationRunner runner = runners.get(id);
         if (runner == null) {
@@ -295,6 +302,13 @@ final class AllocationTable {
         running(id, task);
         String message = task.isEmpty() ? "User requested running tasks to restart" : "User requested task to restart";
         chosen(id, task).forEach(one -> one.restart(message));
+    }
+
+    void restartAll(AllocationId id) throws OperatingFault {
+        running(id, "");
+        if (!known(id).restartAll("User requested all tasks to restart")) {
+            throw new OperatingFault("the allocation is ending, and its tasks cannot be restarted");
+        }
     }
 
     SortedMap<String, RunningTask> signalled(AllocationId id, String task) throws OperatingFault {

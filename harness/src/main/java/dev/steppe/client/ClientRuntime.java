@@ -249,6 +249,19 @@ public final class ClientRuntime implements AutoCloseable {
         });
     }
 
+    /** Stops the tasks of an allocation and runs all of them again in their order, also those that have ended. */
+    public CompletionStage<Void> restartAll(AllocationId id) {
+        return call(() -> {
+            allocations.restartAll(id);
+            return null;
+        });
+    }
+
+    /** Ends the shutdown delays of an allocation that is stopping. */
+    public void skipShutdownDelay(AllocationId id) {
+        loop.execute(() -> allocations.skipShutdownDelay(id));
+    }
+
     /** Sends a signal to a task; to all running tasks of the allocation if {@code task} is empty. */
     public CompletionStage<Void> signal(AllocationId id, String task, String signal) {
         return call(() -> allocations.signalled(id, task))

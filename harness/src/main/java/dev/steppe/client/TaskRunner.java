@@ -58,6 +58,14 @@ final class TaskRunner {
     /** Whether the restart that has begun counts as one after a failure. */
     private boolean isUnhealthy;
 
+    /** Whether the task stops in order to wait for its phase again. */
+    private boolean isRewinding;
+    /** Whether it has not run since it was rewound. */
+    private boolean isRewound;
+
+    private boolean isShutdownDelayed;
+    private boolean skipsShutdownDelay;
+
     /** What the runner does now. */
     private enum Step {
         WAITING,
@@ -136,6 +144,15 @@ final class TaskRunner {
         return step == Step.RUNNING && !isStopping && !isRestarting;
     }
 
+    boolean isRewinding() {
+        return isRewinding;
+    }
+
+    /** Whether the task has started, and again if it was rewound. */
+    boolean hasStarted() {
+        return history.hasStarted() && !isRewound;
+    }
+
     /** The task, if it runs. */
     Optional<RunningTask> running() {
         return step == Step.RUNNING ? Optional.ofNullable(running) : Optional.empty();
@@ -152,7 +169,10 @@ final class TaskRunner {
         if (step != Step.WAITING) {
             return;
         }
-        if (wasPaused) {
+        if (isRewound && isPrepared) {
+            wasPaused = false;
+            launch();
+        } else if (wasPaused) {
             wasPaused = false;
             pause(restarts.leftMs(settings.restart(), history.state().lastRestartMs(), parts.epochMs()));
         } else if (runCount > 0) {
@@ -253,6 +273,7 @@ final class TaskRunner {
             return;
         }
         handle = found.handle();
+        isRewound = false;
         history.started();
         follow(found);
     }
@@ -309,6 +330,9 @@ final class TaskRunner {
         if (isStopping) {
             history.add("Killed", "Task successfully killed");
             die(isFailing);
+        } else if (isRewinding) {
+            rewound();
+            changed.run();
         } else if (isRestarting && !isUnhealthy) {
             isRestarting = false;
             history.restarting(0);
@@ -322,6 +346,7 @@ final class TaskRunner {
 
     private void restart() {
         isRestarting = false;
+        isRewinding = false;
         isUnhealthy = false;
         RestartPolicy.Decision decision = restarts.decide(settings.restart(), parts.epochMs());
         if (decision.delayMs() < 0) {
@@ -361,6 +386,7 @@ final class TaskRunner {
 
     private void die(boolean isFailure) {
         step = Step.DEAD;
+        isRewinding = false;
         history.died(isFailure);
         handle = "";
         changed.run();
@@ -395,8 +421,45 @@ final class TaskRunner {
             die(false);
         } else if (step == Step.RUNNING) {
             cancelTimer();
-            timer = parts.loop().after(settings.shutdownDelayMs(), this::signalStop);
+            isShutdownDelayed = true;
+            timer = parts.loop().after(skipsShutdownDelay ? 0 : settings.shutdownDelayMs(), this::signalStop);
         }
+    }
+
+    /** Ends the delay before the signal that stops the task, or omits it if it has not begun. */
+    void skipShutdownDelay() {
+        skipsShutdownDelay = true;
+        if (isShutdownDelayed) {
+            signalStop();
+        }
+    }
+
+    /** Stops the task if it runs, and lets it wait for {@link #start} again, also if it has ended. */
+    void rewind(String message) {
+        if (isStopping || isRewinding || runCount == 0) {
+            return;
+        }
+        history.add("Restart Signaled", message);
+        if (step == Step.DEAD || step == Step.PAUSED) {
+            cancelTimer();
+            rewound();
+        } else if (step != Step.WAITING) {
+            isRewinding = true;
+            if (!isRestarting) {
+                isRestarting = true;
+                signalStop();
+            }
+        }
+    }
+
+    private void rewound() {
+        isRewinding = false;
+        isRestarting = false;
+        isUnhealthy = false;
+        isRewound = true;
+        wasPaused = true; // A later client begins a new run, too.
+        step = Step.WAITING;
+        history.restarting(0);
     }
 
     /** Stops the task and starts it again, without counting that as a restart after a failure. */
@@ -463,6 +526,7 @@ final class TaskRunner {
     }
 
     private void signalStop() {
+        isShutdownDelayed = false;
         RunningTask stopped = running;
         if (stopped == null || step != Step.RUNNING) {
             return;

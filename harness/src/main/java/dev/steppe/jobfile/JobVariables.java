@@ -14,8 +14,10 @@ import java.util.TreeMap;
  * @param environment of the process; {@code NOMAD_VAR_x} is the value of variable {@code x}
  * @param files of assignments, in HCL or JSON
  * @param assignments by name, as typed
+ * @param text the content of one more file, after {@code files}; empty = none
  */
-public record JobVariables(SortedMap<String, String> environment, List<Path> files, Map<String, String> assignments) {
+public record JobVariables(
+        SortedMap<String, String> environment, List<Path> files, Map<String, String> assignments, String text) {
     /** No values. */
     public static final JobVariables NONE = new JobVariables(Collections.emptySortedMap(), List.of(), Map.of());
 
@@ -34,6 +36,16 @@ public record JobVariables(SortedMap<String, String> environment, List<Path> fil
         assignments = Collections.unmodifiableMap(new TreeMap<>(assignments));
     }
 
+    /** Without a text. */
+    public JobVariables(SortedMap<String, String> environment, List<Path> files, Map<String, String> assignments) {
+        this(environment, files, assignments, "");
+    }
+
+    /** The assignments in {@code text}, and no others. */
+    public static JobVariables ofText(String text) {
+        return new JobVariables(Collections.emptySortedMap(), List.of(), Map.of(), text);
+    }
+
     /** With the environment of this process. */
     public static JobVariables of(List<Path> files, Map<String, String> assignments) {
         return new JobVariables(new TreeMap<>(System.getenv()), files, assignments);
@@ -41,7 +53,7 @@ public record JobVariables(SortedMap<String, String> environment, List<Path> fil
 
     /** Whether a user named values for this file. */
     boolean areGiven() {
-        return !files.isEmpty() || !assignments.isEmpty();
+        return !files.isEmpty() || !assignments.isEmpty() || !text.isBlank();
     }
 
     /** The name of the variable in the environment that sets {@code name}. */

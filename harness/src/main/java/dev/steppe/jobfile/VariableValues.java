@@ -11,6 +11,7 @@ import dev.steppe.hcl.NearestName;
 import dev.steppe.hcl.Place;
 import dev.steppe.hcl.Scope;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,6 +58,9 @@ final class VariableValues implements Scope.Namespace {
             }
         }
         given.files().forEach(this::read);
+        if (!given.text().isBlank()) {
+            read("Variables", given.text().getBytes(StandardCharsets.UTF_8));
+        }
         given.assignments().forEach((name, text) -> {
             Variable variable = declared.get(name);
             String source = "--var " + WrittenNames.printable(name);
@@ -97,22 +101,28 @@ final class VariableValues implements Scope.Namespace {
 
     private void read(Path file) {
         try {
-            for (Attribute attribute : HclFile.parseAssignments(HclFile.load(file))) {
+            read(file.toString(), HclFile.load(file));
+        } catch (IOException e) {
+            findings.add(new HclProblem(file.toString(), Place.START, "The file cannot be read; name a readable file"));
+        }
+    }
+
+    private void read(String source, byte[] content) {
+        try {
+            for (Attribute attribute : HclFile.parseAssignments(content)) {
                 Variable variable = declared.get(attribute.name());
                 if (variable == null) {
-                    findings.add(new HclProblem(file.toString(), attribute.place(), undeclared(attribute.name())));
+                    findings.add(new HclProblem(source, attribute.place(), undeclared(attribute.name())));
                     continue;
                 }
                 Place at = attribute.value().place();
-                sources.put(variable.name(), new HclProblem(file.toString(), at, ""));
+                sources.put(variable.name(), new HclProblem(source, at, ""));
                 HclValue value = evaluator.evaluate(attribute.value(), Scope.CONSTANT);
                 hide(variable, value);
                 values.put(variable.name(), variable.type().convert(value, at));
             }
         } catch (HclFault fault) {
-            findings.add(HclProblem.of(file.toString(), fault));
-        } catch (IOException e) {
-            findings.add(new HclProblem(file.toString(), Place.START, "The file cannot be read; name a readable file"));
+            findings.add(HclProblem.of(source, fault));
         }
     }
 

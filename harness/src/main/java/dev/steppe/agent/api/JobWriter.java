@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.json.JobDocumentWriter;
 import dev.steppe.agent.json.Times;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -41,11 +43,14 @@ public final class JobWriter {
         return staged == null ? current : staged(staged, current);
     }
 
-    private static JobVersion staged(StagedSpec staged, @Nullable JobVersion current) {
+    /** With the counts that it will have when it starts. */
+    private JobVersion staged(StagedSpec staged, @Nullable JobVersion current) {
         long createIndex =
                 current == null ? staged.stagedIndex() : current.indexes().createIndex();
         return new JobVersion(
-                staged.spec(),
+                current != null && !current.stopped() && rows.view().follows(ApplyRule.SCALING_KEEPS_VERSIONS)
+                        ? Interpolation.keepingScale(current.spec(), staged.spec())
+                        : staged.spec(),
                 staged.version(),
                 staged.version(),
                 staged.specHash(),

@@ -8,6 +8,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The rules by which the servers of a region are judged, as operators set them.
@@ -24,11 +25,15 @@ record AutopilotRules(boolean removesDead, long silentMaxMs, long missingMax, in
     private static final String SILENCE = "LastContactThreshold";
     private static final String MISSING = "MaxTrailingLogs";
     private static final String VOTERS = "MinQuorum";
-    /** Servers join only when operators say so, and all are equal: these mean something to other clusters only. */
+
     private static final String STABILIZATION = "ServerStabilizationTime";
 
+    /** All servers are equal and are replaced by operators, so these cannot be switched on. */
+    private static final List<String> UNSUPPORTED =
+            List.of("EnableRedundancyZones", "DisableUpgradeMigration", "EnableCustomUpgrades");
+
     private static final List<String> FLAGS =
-            List.of(CLEANUP, "EnableRedundancyZones", "DisableUpgradeMigration", "EnableCustomUpgrades");
+            Stream.concat(Stream.of(CLEANUP), UNSUPPORTED.stream()).toList();
 
     /** Of a request. */
     static final List<Field> FIELDS = List.of(
@@ -89,6 +94,21 @@ record AutopilotRules(boolean removesDead, long silentMaxMs, long missingMax, in
         long number = isAbsent ? whenAbsent : value.asInt();
         json.put(name, number);
         return number;
+    }
+
+    /** How long a new server receives the log before it votes. */
+    long stabilizationMs() {
+        return Times.durationMs(json.path(STABILIZATION).asText());
+    }
+
+    /** Refuses these rules if they switch on what is not supported. What {@code before} has is sent back by clients. */
+    void refuseUnsupported(AutopilotRules before) {
+        for (String name : UNSUPPORTED) {
+            if (json.path(name).asBoolean() && !before.json.path(name).asBoolean()) {
+                throw Description.refusal(
+                        name + " is not supported: servers have no zones, and operators replace them");
+            }
+        }
     }
 
     /** The configuration as the API shows it. */

@@ -28,6 +28,8 @@ final class FuzzySearch {
     /** Matches of each kind in an answer. */
     private static final int MATCHES_MAX = 20;
 
+    private static final List<String> KINDS = List.of("jobs", "groups", "tasks", "allocs", "nodes");
+
     private final String text;
     private final String namespace;
     private final Map<String, ArrayNode> matches = new TreeMap<>();
@@ -35,7 +37,7 @@ final class FuzzySearch {
     private FuzzySearch(String text, String namespace) {
         this.text = text.toLowerCase(Locale.ROOT);
         this.namespace = namespace;
-        for (String kind : List.of("jobs", "groups", "tasks", "allocs", "nodes")) {
+        for (String kind : KINDS) {
             matches.put(kind, JsonNodeFactory.instance.arrayNode());
         }
     }
@@ -53,7 +55,7 @@ final class FuzzySearch {
     private static CompletionStage<Written> answer(Call call) {
         JsonNode body = call.json();
         String text = body.path("Text").asText("");
-        String context = body.path("Context").asText("all");
+        String context = SearchRoutes.context(body, KINDS);
         if (text.length() < TEXT_MIN_CHARS) {
             throw new RequestRefused(BAD_REQUEST, "Text must have " + TEXT_MIN_CHARS + " characters at least");
         }
@@ -65,7 +67,7 @@ final class FuzzySearch {
         ObjectNode found = node.putObject("Matches");
         ObjectNode truncations = node.putObject("Truncations");
         search.matches.forEach((kind, rows) -> {
-            if (context.isEmpty() || context.equals("all") || context.equals(kind)) {
+            if (context.equals("all") || context.equals(kind)) {
                 truncations.put(kind, rows.size() > MATCHES_MAX);
                 while (rows.size() > MATCHES_MAX) {
                     rows.remove(rows.size() - 1);

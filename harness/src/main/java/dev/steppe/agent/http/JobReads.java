@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes that read jobs. */
 final class JobReads {
+    private static final int BAD_REQUEST = 400;
     private static final String NO_JOB = "job not found";
 
     private JobReads() {}
@@ -39,10 +40,10 @@ final class JobReads {
         return List.of(
                 Route.read("/v1/jobs", "lists jobs", "JobStub[]", JobReads::list)
                         .shared()
-                        .with("prefix", "filter", "per_page", "next_token", "reverse"),
+                        .with("prefix", "filter", "per_page", "next_token", "reverse", "meta"),
                 Route.read("/v1/node/pool/{pool}/jobs", "lists the jobs of a node pool", "JobStub[]", JobReads::list)
                         .shared()
-                        .with("prefix", "filter", "per_page", "next_token", "reverse"),
+                        .with("prefix", "filter", "per_page", "next_token", "reverse", "meta"),
                 Route.read(
                                 "/v1/job/{job}",
                                 "shows a job",
@@ -89,12 +90,21 @@ final class JobReads {
                     JobWriter writer = writer(state);
                     Children children = new Children(state.view());
                     return new Listing<JobVersion>(
-                                    row -> place(row.key()), row -> writer.stub(row, children), writer::job)
+                                    row -> place(row.key()),
+                                    row -> stub(writer.stub(row, children), row, call.query()),
+                                    writer::job)
                             .write(jobs(call, state).stream(), call.query());
                 },
                 Table.JOBS,
                 Table.ALLOCATIONS,
                 Table.EVALUATIONS);
+    }
+
+    private static JsonNode stub(ObjectNode stub, JobVersion row, Query query) {
+        if (query.flag("meta")) {
+            row.spec().meta().forEach(stub.putObject("Meta")::put);
+        }
+        return stub;
     }
 
     private static String place(JobKey key) {
@@ -145,7 +155,7 @@ final class JobReads {
             ObjectNode node = JsonNodeFactory.instance.objectNode();
             ArrayNode list = node.putArray("Versions");
             versions.forEach(row -> list.add(writer(state).job(row)));
-            if (call.query().flag("diffs")) {
+            if (call.query().flag("diffs") || namesBase(call.query())) {
                 differences(node.putArray("Diffs"), versions, call.query());
             } else {
                 node.putNull("Diffs");
@@ -154,14 +164,25 @@ final class JobReads {
         });
     }
 
+    private static boolean namesBase(Query query) {
+        return !query.text("diff_tag").isEmpty() || !query.text("diff_version").isEmpty();
+    }
+
     /** Each version against the one before it, or all against the one that the request names. */
     private static void differences(ArrayNode list, List<JobVersion> versions, Query query) {
         String tag = query.text("diff_tag");
         long number = query.number("diff_version", -1, "Invalid diff_version");
+        if (!tag.isEmpty() && number >= 0) {
+            throw new RequestRefused(BAD_REQUEST, "diff_tag and diff_version name two versions: leave one out");
+        }
         Job base = null;
         for (JobVersion row : versions) {
             boolean isBase = tag.isEmpty() ? row.version() == number : row.tag().equals(tag);
             base = isBase ? row.spec() : base;
+        }
+        if (base == null && namesBase(query)) {
+            throw new RequestRefused(
+                    BAD_REQUEST, tag.isEmpty() ? "version " + number + " not found" : "tag \"" + tag + "\" not found");
         }
         for (int i = 0; i < versions.size() - (base == null ? 1 : 0); i++) {
             Job before = base == null ? versions.get(i + 1).spec() : base;
@@ -212,7 +233,15 @@ final class JobReads {
 
     private static Found deployments(Call call, RegionState state) {
         DeploymentWriter writer = new DeploymentWriter(state.rows());
-        List<Deployment> rows = state.view().deploymentsOfJob(call.job());
+        JobVersion current = state.view().job(call.job());
+        boolean isAll = call.query().flag("all") || current == null;
+        long incarnation = current == null ? 0 : current.indexes().createIndex();
+        // A deployment that was staged before the job existed here has no create index.
+        List<Deployment> rows = state.view().deploymentsOfJob(call.job()).stream()
+                .filter(row -> isAll
+                        || row.version().jobCreateIndex() == incarnation
+                        || row.version().jobCreateIndex() == 0)
+                .toList();
         return rows(call, state, Table.DEPLOYMENTS, rows, Deployment::modifyIndex, writer::deployment);
     }
 

@@ -49,7 +49,7 @@ final class MetricsRoute {
             gauges.add(new Gauge("steppe_certificate_end_seconds", labels, term.endMs() / 1_000.0));
         }
         gauges.sort(Comparator.comparing(Gauge::name)); // All lines of a name stand together.
-        return call.query().text("format").equals("prometheus")
+        return call.query().choice("format", "json", "prometheus").equals("prometheus")
                 ? new HttpServer.Answer(
                         Answers.OK, "text/plain; version=0.0.4; charset=utf-8", Map.of(), Content.of(text(gauges)))
                 : Answers.json(Answers.OK, json(gauges), call.query(), Map.of());

@@ -100,12 +100,14 @@ final class MonitorRoute {
         }
         boolean isJson = call.query().flag("log_json");
         boolean isPlain = call.query().flag("plain");
+        boolean hasLocation = call.query().flag("log_include_location");
         if (!free.tryAcquire()) {
             throw new RequestRefused(UNAVAILABLE, READERS_MAX + " clients follow this log already: end one first");
         }
         LogStream stream = new LogStream(
                 exchange.stream(isPlain ? "text/plain; charset=utf-8" : "application/json"), isPlain, executor);
-        Runnable end = AgentLog.follow(level, line -> stream.add(isJson ? line.json() : line.text()));
+        Runnable end =
+                AgentLog.follow(level, line -> stream.add(isJson ? line.json(hasLocation) : line.text(hasLocation)));
         exchange.onClosed(() -> {
             end.run();
             stream.close();

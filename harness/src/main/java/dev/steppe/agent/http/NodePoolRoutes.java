@@ -62,7 +62,7 @@ final class NodePoolRoutes {
                         "DELETE", "/v1/node/pool/{pool}", "deletes an unused node pool", "", NodePoolRoutes::delete));
     }
 
-    private static SortedMap<String, NodePool> pools(StateView view) {
+    static SortedMap<String, NodePool> pools(StateView view) {
         TreeMap<String, NodePool> pools = new TreeMap<>();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             pools.computeIfAbsent(view.nodeAt(ordinal).node().nodePool(), NodePool::of);

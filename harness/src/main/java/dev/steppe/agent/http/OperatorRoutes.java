@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Routes of operators: the group of servers, how the region schedules, and garbage collection. */
@@ -184,7 +185,7 @@ final class OperatorRoutes {
         node.put("ID", ServerRoutes.idOf(region, server.memberId())).put("Address", ServerRoutes.address(server));
     }
 
-    /** The server receives the log first, and then votes. */
+    /** The server receives the log first, and votes after the stabilization time. */
     private static CompletionStage<Written> add(Call call) {
         int memberId = (int) call.query().number("member", 0, "member must be the number of the new server");
         String address = call.query().text("address");
@@ -200,9 +201,16 @@ final class OperatorRoutes {
         }
         String host = address.substring(0, colon);
         int port = Integer.parseInt(digits);
+        long stabilizationMs =
+                AutopilotRules.of(call.region().feed().state().view()).stabilizationMs();
         return call.region()
                 .ask(id -> new ChangeMembers(id, MemberChange.ADD, memberId, host, port))
-                .thenCompose(done -> call.region().ask(id -> new ChangeMembers(id, MemberChange.PROMOTE, memberId)))
+                .thenComposeAsync(
+                        done -> call.region().ask(id -> new ChangeMembers(id, MemberChange.PROMOTE, memberId)),
+                        CompletableFuture.delayedExecutor(
+                                stabilizationMs,
+                                TimeUnit.MILLISECONDS,
+                                call.region().workers()))
                 .thenApply(done -> new Written(0, null));
     }
 
@@ -225,6 +233,7 @@ final class OperatorRoutes {
 
     private static CompletionStage<Written> setAutopilot(Call call) {
         AutopilotRules rules = AutopilotRules.of(call.json());
+        rules.refuseUnsupported(AutopilotRules.of(call.region().feed().state().view()));
         long wanted = call.query().number("cas", Command.ANY_INDEX, "Invalid cas");
         return call.region()
                 .write(rules.write(call.region().feed().state().view(), wanted))

@@ -32,14 +32,10 @@ final class ParseRoute {
         if (!body.path("JobHCL").isTextual()) {
             throw new RequestRefused(BAD_REQUEST, "JobHCL must be the text of a job file");
         }
-        if (!body.path("Variables").asText("").isBlank()) {
-            throw new RequestRefused(
-                    BAD_REQUEST, "Variables is not supported; write the values into the variable blocks of the file");
-        }
         JobFileReading reading = JobFileReader.read(
                 "JobHCL",
                 body.path("JobHCL").asText().getBytes(StandardCharsets.UTF_8),
-                JobVariables.NONE,
+                JobVariables.ofText(body.path("Variables").asText("")),
                 Functions.withoutFiles());
         if (!(reading instanceof JobFileReading.Accepted accepted)) {
             throw new RequestRefused(BAD_REQUEST, String.join("\n", ((JobFileReading.Refused) reading).sentences()));

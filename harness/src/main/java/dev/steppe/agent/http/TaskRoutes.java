@@ -8,7 +8,6 @@ import dev.steppe.agent.http.Route.Written;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.CheckResult;
 import dev.steppe.client.ClientRuntime;
-import dev.steppe.client.TaskLog;
 import dev.steppe.client.TaskStates;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -28,6 +27,7 @@ final class TaskRoutes {
     /** The beginning of the paths of these routes. */
     static final String PREFIX = "/v1/client/";
 
+    private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
     private static final int NOT_BUILT = 501;
     private static final int ERROR = 500;
@@ -54,7 +54,7 @@ final class TaskRoutes {
                         "GET",
                         "/v1/client/fs/logs/{id}",
                         "shows or follows the output of a task",
-                        List.of("task", "type", "follow", "offset", "origin"),
+                        List.of("task", "type", "follow", "offset", "origin", "plain"),
                         "LogFrame",
                         new Route.Streaming(this::logs)),
                 Route.write(
@@ -63,7 +63,7 @@ final class TaskRoutes {
                                 "starts tasks again",
                                 "ClientAnswer",
                                 TaskRoutes::restart)
-                        .reading(Field.text("TaskName")),
+                        .reading(Field.text("TaskName"), Field.flag("AllTasks")),
                 Route.write(
                                 "PUT",
                                 "/v1/client/allocation/{id}/signal",
@@ -130,7 +130,10 @@ final class TaskRoutes {
 
     private void logs(Call call, HttpServer.Exchange exchange) {
         Target target = target(call);
-        boolean isError = call.query().text("type").equals("stderr");
+        boolean isError = call.query().choice("type", "stdout", "stderr").equals("stderr");
+        boolean isPlain = call.query().flag("plain");
+        boolean isFromEnd = FileRoutes.isFromEnd(call.query());
+        long offset = call.query().number("offset", 0, "Invalid offset");
         boolean isFollowed = call.query().flag("follow");
         target.runtime().log(target.id(), call.query().text("task"), isError).whenComplete((log, fault) -> {
             if (fault != null) {
@@ -139,23 +142,17 @@ final class TaskRoutes {
             }
             try {
                 executor.execute(new FileStream(
-                        "alloc/logs/" + log.file().getFileName(),
-                        log::read,
-                        startOffset(log, call.query()),
-                        isFollowed,
-                        exchange,
-                        executor));
+                                "alloc/logs/" + log.file().getFileName(),
+                                log::read,
+                                Math.max(log.startOffset(), isFromEnd ? log.endOffset() - offset : offset),
+                                isFollowed,
+                                exchange,
+                                executor)
+                        .plain(isPlain));
             } catch (IOException e) {
                 exchange.answer(Answers.text(ERROR, sentence(e)));
             }
         });
-    }
-
-    /** Counts {@code offset} from the beginning, or backwards from the end. */
-    private static long startOffset(TaskLog log, Query query) throws IOException {
-        long offset = query.number("offset", 0, "Invalid offset");
-        long wanted = query.text("origin").equals("end") ? log.endOffset() - offset : offset;
-        return Math.max(log.startOffset(), wanted);
     }
 
     static String sentence(Throwable fault) {
@@ -165,8 +162,15 @@ final class TaskRoutes {
 
     private static CompletionStage<Written> restart(Call call) {
         Target target = target(call);
-        String task = call.optionalJson().path("TaskName").asText("");
-        return target.runtime().restart(target.id(), task).thenApply(done -> done());
+        JsonNode body = call.optionalJson();
+        String task = body.path("TaskName").asText("");
+        if (!body.path("AllTasks").asBoolean()) {
+            return target.runtime().restart(target.id(), task).thenApply(done -> done());
+        }
+        if (!task.isEmpty()) {
+            throw new RequestRefused(BAD_REQUEST, "TaskName and AllTasks exclude each other: leave one out");
+        }
+        return target.runtime().restartAll(target.id()).thenApply(done -> done());
     }
 
     private static CompletionStage<Written> signal(Call call) {

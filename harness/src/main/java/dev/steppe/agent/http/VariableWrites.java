@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,13 @@ final class VariableWrites {
 
     static CompletionStage<Written> put(Call call, VariablePath path, LongSupplier wallClock) {
         Query query = call.query();
+        if (Stream.of("lock-acquire", "lock-renew", "lock-release")
+                        .filter(query::has)
+                        .count()
+                > 1) {
+            throw new RequestRefused(
+                    BAD_REQUEST, "a request has one operation on a lock: acquire, renew or release it");
+        }
         Kind kind = query.has("lock-acquire")
                 ? Kind.ACQUIRE
                 : query.has("lock-renew") ? Kind.RENEW : query.has("lock-release") ? Kind.RELEASE : Kind.PUT;

@@ -10,9 +10,11 @@ import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.Times;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.model.volume.Volume.Kind;
@@ -74,9 +76,18 @@ final class VolumeRoutes {
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/volumes", "lists registered volumes", "VolumeStub[]", VolumeRoutes::list)
-                        .with("type", "prefix", "node_id", "plugin_id", "filter", "per_page", "next_token", "reverse"),
+                        .with(
+                                "type",
+                                "prefix",
+                                "node_id",
+                                "node_pool",
+                                "plugin_id",
+                                "filter",
+                                "per_page",
+                                "next_token",
+                                "reverse"),
                 Route.read("/v1/plugins", "lists the CSI plugins of nodes", "PluginStub[]", VolumeRoutes::plugins)
-                        .with("type"),
+                        .with("type", "prefix"),
                 Route.read("/v1/volume/host/{id}", "shows a host volume", "Volume", show(Kind.HOST)),
                 Route.read("/v1/volume/csi/{id}", "shows a CSI volume", "Volume", show(Kind.CSI)),
                 Route.write(
@@ -94,11 +105,12 @@ final class VolumeRoutes {
                                 VolumeRoutes::create)
                         .reading(FIELDS),
                 Route.write(
-                        "DELETE",
-                        "/v1/volume/host/{id}",
-                        "removes an unused host volume, and the directory that was created for it",
-                        "VolumeDeleted",
-                        delete(Kind.HOST)),
+                                "DELETE",
+                                "/v1/volume/host/{id}",
+                                "removes an unused host volume, and the directory that was created for it",
+                                "VolumeDeleted",
+                                delete(Kind.HOST))
+                        .with("force"),
                 Route.write(
                         "DELETE",
                         "/v1/volume/csi/{id}",
@@ -108,6 +120,7 @@ final class VolumeRoutes {
     }
 
     private static Found list(Call call, RegionState state) {
+        String type = call.query().choice("type", "host", "csi");
         return Found.list(
                 state,
                 () -> {
@@ -115,7 +128,8 @@ final class VolumeRoutes {
                     List<Volume> rows = new ArrayList<>(state.view().volumes());
                     rows.removeIf(volume -> !isNamed(volume, query.namespace())
                             || !volume.id().startsWith(query.text("prefix"))
-                            || !isAsked(query.text("type"), words(volume.kind()))
+                            || !isAsked(type, words(volume.kind()))
+                            || !isAsked(query.text("node_pool"), nodePool(volume, state))
                             || !isAsked(query.text("node_id"), nodeId(volume, state))
                             || !isAsked(query.text("plugin_id"), pluginId(volume, state)));
                     return Listing.<Volume>of(
@@ -141,6 +155,7 @@ final class VolumeRoutes {
                             count[1]++;
                         });
                     }
+                    counts.keySet().removeIf(id -> !id.startsWith(call.query().text("prefix")));
                     ArrayNode list = JsonNodeFactory.instance.arrayNode();
                     counts.forEach((id, count) -> list.addObject()
                             .put("ID", id)
@@ -173,6 +188,11 @@ final class VolumeRoutes {
 
     private static String nodeId(Volume volume, RegionState state) {
         return volume.kind() == Kind.HOST ? state.rows().ids().nodeText(volume.where()) : "";
+    }
+
+    private static String nodePool(Volume volume, RegionState state) {
+        NodeRow node = volume.kind() == Kind.HOST ? state.view().node(volume.where()) : null;
+        return node == null ? "" : node.node().nodePool();
     }
 
     private static String pluginId(Volume volume, RegionState state) {
@@ -211,7 +231,7 @@ final class VolumeRoutes {
         json.put("Type", words(volume.kind()));
         json.put("PluginID", pluginId(volume, state));
         json.put("NodeID", nodeId(volume, state));
-        json.put("NodePool", node == null ? "" : node.node().nodePool());
+        json.put("NodePool", nodePool(volume, state));
         boolean isPending = node != null && !VolumeDirectories.address(node).isEmpty() && !isPublished(volume, node);
         json.put("State", !volume.ready() ? "unavailable" : isPending ? "pending" : "ready");
         json.put("Schedulable", volume.ready());
@@ -256,7 +276,7 @@ final class VolumeRoutes {
         if (!plugin.isEmpty() && !plugin.equals(PLUGIN)) {
             throw Description.refusal("PluginID is " + plugin + "; clients have only the plugin " + PLUGIN);
         }
-        wanted.refuseIfSet("Constraints", "name the node by NodeID instead");
+
         RegionState state = call.region().feed().state();
         String name = wanted.name("");
         NodeRow node = wanted.text("NodeID").isEmpty()
@@ -267,6 +287,7 @@ final class VolumeRoutes {
         if (!VolumeDirectories.hasClient(call, node)) {
             throw Description.refusal("the node is simulated, and has no directories");
         }
+        wanted.refuseIfSet("Parameters", "the plugin " + PLUGIN + " takes none; every task may write the directory");
         return store(call, wanted, node, "");
     }
 
@@ -285,6 +306,7 @@ final class VolumeRoutes {
         if (!wanted.json().isObject()) {
             throw Description.refusal("Volume is missing: describe the volume");
         }
+        wanted.refuseIfSet("Constraints", "name the node by NodeID, or its pool by NodePool, instead");
         return wanted;
     }
 
@@ -292,6 +314,13 @@ final class VolumeRoutes {
         NodeRow node = NodeRoutes.named(wanted.text("NodeID"), state);
         if (node == null) {
             throw Description.refusal("NodeID must be the id of a registered node");
+        }
+        String pool = wanted.text("NodePool");
+        if (!pool.isEmpty()
+                && !pool.equals(Job.ALL_POOL)
+                && !pool.equals(node.node().nodePool())) {
+            throw Description.refusal("NodePool is " + pool + ", but the node is in pool "
+                    + node.node().nodePool());
         }
         return node;
     }
@@ -369,7 +398,8 @@ final class VolumeRoutes {
             }
             KeyValue row = state.view().keyValue(keyOf(volume));
             NodeRow node = kind == Kind.HOST ? state.view().node(volume.where()) : null;
-            CompletionStage<Void> removed = node == null
+            boolean isAbandoned = call.query().flag("force") && node != null && node.status() != NodeStatus.READY;
+            CompletionStage<Void> removed = node == null || isAbandoned
                     ? CompletableFuture.completedFuture(null)
                     : VolumeDirectories.remove(call, node, volume.id());
             return removed.thenCompose(

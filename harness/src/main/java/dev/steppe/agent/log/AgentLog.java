@@ -96,7 +96,8 @@ public final class AgentLog {
                 message.append("\n    at ").append(plain(stack[i].toString()));
             }
         }
-        return new LogLine(Instant.ofEpochMilli(entry.getMillis()), level, source, message.toString());
+        String location = entry.getSourceClassName() + "." + entry.getSourceMethodName();
+        return new LogLine(Instant.ofEpochMilli(entry.getMillis()), level, source, message.toString(), location);
     }
 
     /** What others wrote must not look like another line, nor steer a terminal. */

@@ -1,6 +1,7 @@
 package dev.steppe.agent.log;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -12,8 +13,9 @@ import java.util.Locale;
  *
  * @param source the part of the agent that wrote it
  * @param message without control characters, except for line breaks before the lines of a stack trace
+ * @param location the class and method that wrote it
  */
-public record LogLine(Instant time, Level level, String source, String message) {
+public record LogLine(Instant time, Level level, String source, String message, String location) {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
@@ -23,15 +25,23 @@ public record LogLine(Instant time, Level level, String source, String message) 
 
     /** As standard error shows it. */
     public String text() {
-        String mark = "[" + levelText() + "]";
-        return TIME.format(time) + " " + mark + " ".repeat(Math.max(0, 8 - mark.length())) + source + ": " + message;
+        return text(false);
     }
 
-    /** As a JSON object. */
-    public String json() {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("@level", levelText().toLowerCase(Locale.ROOT))
+    /** The same; {@code hasLocation}: with the location before the source. */
+    public String text(boolean hasLocation) {
+        String mark = "[" + levelText() + "]";
+        return TIME.format(time) + " " + mark + " ".repeat(Math.max(0, 8 - mark.length()))
+                + (hasLocation ? location + ": " : "") + source + ": " + message;
+    }
+
+    /** As a JSON object; {@code hasLocation}: with the location as {@code @caller}. */
+    public String json(boolean hasLocation) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        if (hasLocation) {
+            json.put("@caller", location);
+        }
+        return json.put("@level", levelText().toLowerCase(Locale.ROOT))
                 .put("@message", message)
                 .put("@module", source)
                 .put("@timestamp", TIME.format(time))

@@ -499,7 +499,7 @@ final class DevAgentTest {
     /** A query that sets those of the {@code parameters} of a route that add details to its response. */
     private static String detailFlags(JsonNode parameters) {
         return parameters.findValuesAsText("name").stream()
-                .filter(List.of("diffs", "related", "os", "resources", "meta")::contains)
+                .filter(List.of("diffs", "related", "os", "resources")::contains)
                 .map(name -> name + "=true")
                 .collect(Collectors.joining("&", "?", ""));
     }

@@ -1,0 +1,219 @@
+package dev.steppe.agent.dev;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.dev.ApiClient.Reply;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.server.ServerWorld;
+import dev.steppe.waiting.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The effects of optional parameters and fields, on an agent that runs tasks on this machine. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class RequestOptionsTest {
+    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
+
+    @TempDir
+    private static Path directory;
+
+    private static DevAgent agent;
+    private static ApiClient client;
+
+    @BeforeAll
+    static void start() throws Exception {
+        agent = DevAgent.start(
+                new DevOptions(List.of("global"), true, 0, 0, directory.resolve("agent")),
+                ServerWorld.real().with(HALTS));
+        client = new ApiClient(agent.addresses().get("global"));
+    }
+
+    @AfterAll
+    static void stop() {
+        agent.close();
+        assertEquals(List.of(), HALTS.halts());
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    /** A job that no node takes and that has no deployments, so that it can be scaled at any time. */
+    private static String unplaced(String id, int count, int memoryMb, String options) {
+        return json("""
+                {%s 'Job': {'ID': '%s', 'Type': 'batch', 'Datacenters': ['nowhere'], 'Meta': {'owner': 'a'},
+                 'TaskGroups': [{'Name': 'g', 'Count': %d, 'Tasks': [{'Name': 't', 'Driver': 'raw_exec',
+                  'Config': {'command': 'true'}, 'Env': {'MB': '%d'}, 'Resources': {'MemoryMB': %d}}]}]}}
+                """.formatted(options, id, count, memoryMb, memoryMb));
+    }
+
+    private static String task(String name, String script, String more) {
+        return """
+                {%s 'Name': '%s', 'Driver': 'raw_exec', 'Resources': {'CPU': 20, 'MemoryMB': 16},
+                 'Config': {'command': 'sh', 'args': ['-c', '%s']}}""".formatted(more, name, script);
+    }
+
+    /** Runs one allocation of {@code tasks}, and returns its id. */
+    private static String run(String id, String groupFields, String... tasks) throws Exception {
+        client.write(
+                "/v1/jobs",
+                json("{'Job': {'ID': '%s', 'TaskGroups': [{%s 'Name': 'g', 'Tasks': [%s]}]}}"
+                        .formatted(id, groupFields, String.join(",", tasks))));
+        return client.await(
+                        "/v1/job/" + id + "/allocations",
+                        rows -> rows.at("/0/ClientStatus").asText().equals("running"))
+                .at("/0/ID")
+                .asText();
+    }
+
+    private static void scale(String job, int count) throws Exception {
+        client.write("/v1/job/" + job + "/scale", json("{'Target': {'Group': 'g'}, 'Count': " + count + "}"));
+    }
+
+    private static String shape(String job) throws Exception {
+        JsonNode group = client.read("/v1/job/" + job).at("/TaskGroups/0");
+        return group.path("Count") + " of " + group.at("/Tasks/0/Resources/MemoryMB") + " MB, submitted "
+                + group.at("/Tasks/0/Env/MB").asText();
+    }
+
+    private static String refusal(String method, String path, String body) throws Exception {
+        Reply reply = client.send(method, path, json(body));
+        return reply.status() + " " + reply.text();
+    }
+
+    @Test
+    void preservesCountsAndResources() throws Exception {
+        client.write("/v1/jobs", unplaced("kept", 1, 32, "'PreserveCounts': true,"));
+        scale("kept", 3);
+        client.write("/v1/jobs", unplaced("kept", 1, 64, "'PreserveCounts': true, 'PreserveResources': true,"));
+        assertEquals("3 of 32 MB, submitted 64", shape("kept"));
+        client.write("/v1/jobs", unplaced("kept", 1, 48, "'PreserveCounts': true,"));
+        assertEquals("3 of 48 MB, submitted 48", shape("kept"));
+        client.write("/v1/jobs", unplaced("kept", 1, 64, "'PreserveResources': true,"));
+        assertEquals("1 of 48 MB, submitted 64", shape("kept"));
+    }
+
+    @Test
+    void preservesACountThatIsScaledAtTheSameTime() throws Exception {
+        client.write("/v1/jobs", unplaced("raced", 1, 32, ""));
+        for (int count = 2; count < 22; count++) {
+            String body = unplaced("raced", 1, 32 + count, "'PreserveCounts': true,");
+            CompletableFuture<Void> submission = CompletableFuture.runAsync(() -> {
+                try {
+                    client.write("/v1/jobs", body);
+                } catch (Exception fault) {
+                    throw new CompletionException(fault);
+                }
+            });
+            scale("raced", count);
+            submission.join();
+            assertEquals("%d of %d MB, submitted %d".formatted(count, 32 + count, 32 + count), shape("raced"));
+        }
+    }
+
+    @Test
+    void warnsThatThereIsNoPolicyToOverride() throws Exception {
+        JsonNode written = client.write("/v1/jobs", unplaced("warned", 1, 32, "'PolicyOverride': true,"));
+        assertTrue(written.path("Warnings").asText().contains("PolicyOverride has no effect"), written.toString());
+    }
+
+    @Test
+    void addsDetailsToReadsOnRequestOnly() throws Exception {
+        client.write("/v1/jobs", unplaced("listed", 1, 32, ""));
+        assertEquals(
+                "a",
+                client.read("/v1/jobs?prefix=listed&meta=true")
+                        .at("/0/Meta/owner")
+                        .asText());
+        assertFalse(client.read("/v1/jobs?prefix=listed").path(0).has("Meta"));
+        String plan = "/v1/job/listed/plan";
+        assertTrue(client.write(plan, unplaced("listed", 2, 32, "'Diff': false,"))
+                .path("Diff")
+                .isNull());
+        assertEquals("400 version 7 not found", refusal("GET", "/v1/job/listed/versions?diff_version=7", ""));
+    }
+
+    @Test
+    void listsTheDeploymentsOfAPurgedJobOnRequestOnly() throws Exception {
+        String job = ApiJobs.service("purged", 1, 1).replace("[\"*\"]", "[\"nowhere\"]");
+        client.write("/v1/jobs", job);
+        client.await("/v1/job/purged/deployments", rows -> rows.size() == 1);
+        client.done("DELETE", "/v1/job/purged?purge=true", "");
+        client.write("/v1/jobs", job);
+        client.await("/v1/job/purged/deployments?all=true", rows -> rows.size() == 2);
+        assertEquals(1, client.read("/v1/job/purged/deployments").size());
+    }
+
+    @Test
+    void parsesAJobFileWithTheValuesOfItsVariables() throws Exception {
+        String file =
+                "variable `n` {}\\njob `j` {\\ngroup `g` {\\ncount = var.n\\ntask `t` { driver = `exec` }\\n}\\n}";
+        String body = json("{'JobHCL': '" + file.replace("`", "\\'") + "', 'Variables': 'n = 4'}");
+        assertEquals(
+                4,
+                client.write("/v1/jobs/parse", body).at("/TaskGroups/0/Count").asInt());
+    }
+
+    @Test
+    void searchesTheContextThatIsNamed() throws Exception {
+        client.write("/v1/var/found/here", json("{'Items': {'a': 'b'}}"));
+        assertEquals(
+                json("{'vars':['found/here']}"),
+                client.write("/v1/search", json("{'Prefix': 'fou', 'Context': 'vars'}"))
+                        .path("Matches")
+                        .toString());
+        assertTrue(refusal("PUT", "/v1/search", "{'Context': 'quotas'}").startsWith("400 Context must be all or"));
+    }
+
+    @Test
+    void refusesAutopilotFeaturesThatItLacks() throws Exception {
+        assertTrue(refusal("PUT", "/v1/operator/autopilot/configuration", "{'EnableRedundancyZones': true}")
+                .startsWith("400 EnableRedundancyZones is not supported"));
+    }
+
+    @Test
+    void answers501ForRoutesOfNomadThatItDoesNotServe() throws Exception {
+        for (String path : List.of("job/a/actions", "job/a/b/services", "jobs/statuses", "allocation/a/checks")) {
+            assertTrue(refusal("GET", "/v1/" + path, "").startsWith("501 Steppe does not serve "), path);
+        }
+    }
+
+    @Test
+    void sendsALogWithoutFrames() throws Exception {
+        String logs = "/v1/client/fs/logs/" + run("plain", "", task("t", "echo hello; exec sleep 600", ""));
+        Eventually.equal(
+                "hello\n",
+                () -> client.get(logs + "?task=t&type=stdout&plain=true").text());
+        assertEquals("400 type must be stdout or stderr", refusal("GET", logs + "?task=t&type=both", ""));
+    }
+
+    @Test
+    void restartsAllTasksInTheirOrder() throws Exception {
+        Path trace = directory.resolve("trace");
+        String id = run(
+                "phases",
+                "",
+                task("before", "echo before >> " + trace, "'Lifecycle': {'Hook': 'prestart'},"),
+                task("main", "echo main >> " + trace + "; exec sleep 600", ""));
+        Eventually.equal("before\nmain\n", () -> Files.readString(trace));
+        String restart = "/v1/client/allocation/" + id + "/restart";
+        client.write(restart, json("{'AllTasks': true}"));
+        Eventually.equal("before\nmain\nbefore\nmain\n", () -> Files.readString(trace));
+        client.await(
+                "/v1/client/allocation/" + id + "/states",
+                states -> states.at("/main/State").asText().equals("running"));
+        client.write(restart, json("{'AllTasks': false}"));
+        Eventually.equal("before\nmain\nbefore\nmain\nmain\n", () -> Files.readString(trace));
+    }
+}
