@@ -31,6 +31,7 @@ final class RequestTable {
             ofNode(GatewayMessage.Sync.class, (sync, scope) -> scope.checkNodes(sync.nodeIds())),
             ofNode(GatewayMessage.Watch.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
             ofNode(GatewayMessage.WatchVariables.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
+            ofNode(GatewayMessage.ReadAllocationStates.class, (read, scope) -> scope.checkNode(read.nodeId())),
             ofNode(GatewayMessage.ReadSpec.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadVariables.class, (read, scope) -> scope.checkSecrets(read.allocation())),
             row(GatewayMessage.Submit.class, Role.JOB_OWNER),

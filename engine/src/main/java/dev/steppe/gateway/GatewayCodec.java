@@ -3,14 +3,18 @@ package dev.steppe.gateway;
 import dev.steppe.base.Invariant;
 import dev.steppe.codec.BasicCodecs;
 import dev.steppe.codec.CommandCodec;
+import dev.steppe.codec.EnumCodec;
 import dev.steppe.codec.JobCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.codec.PlacementCodecs;
 import dev.steppe.codec.RolloutCodecs;
+import dev.steppe.codec.ValueCodec;
 import dev.steppe.codec.WireReader;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage.Accepted;
+import dev.steppe.gateway.GatewayMessage.AllocationState;
+import dev.steppe.gateway.GatewayMessage.AllocationStates;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Assigned;
@@ -33,6 +37,7 @@ import dev.steppe.gateway.GatewayMessage.NotLeader;
 import dev.steppe.gateway.GatewayMessage.OfServer;
 import dev.steppe.gateway.GatewayMessage.Propose;
 import dev.steppe.gateway.GatewayMessage.Read;
+import dev.steppe.gateway.GatewayMessage.ReadAllocationStates;
 import dev.steppe.gateway.GatewayMessage.ReadSpec;
 import dev.steppe.gateway.GatewayMessage.ReadVariables;
 import dev.steppe.gateway.GatewayMessage.Refused;
@@ -99,6 +104,7 @@ public final class GatewayCodec {
     private static final int ASSIGNMENT_CHANGES = 23;
     private static final int CHANGED_VARIABLES = 24;
     private static final int ROLLOUT = 27;
+    private static final int ALLOCATION_STATES = 29;
     private static final int REFUSED_WITH_CODE = 28;
     /** Requests that found no number below {@link #ACCEPTED}, from here on. */
     private static final int READ = 32;
@@ -112,6 +118,7 @@ public final class GatewayCodec {
     private static final int DELETE_EVALUATIONS = 39;
     private static final int FIND_SERVERS = 40;
     private static final int WATCH_VARIABLES = 41;
+    private static final int READ_ALLOCATION_STATES = 49;
     /** Six longs, a short, four empty strings, and an empty set of held resources. */
     private static final int ASSIGNMENT_MIN_BYTES = 57;
     /** Two longs, an int, an empty string and two flags. */
@@ -122,6 +129,22 @@ public final class GatewayCodec {
     private static final int MARK_BYTES = 24;
     /** An int and an empty list. */
     private static final int PLACE_MIN_BYTES = 5;
+
+    private static final ValueCodec<List<AllocationState>> STATES = ValueCodec.<AllocationState>of(
+                    (state, out) -> {
+                        BasicCodecs.ALLOCATION_ID.put(state.id(), out);
+                        EnumCodec.CLIENT_STATUS.put(state.client(), out);
+                        EnumCodec.HEALTH.put(state.health(), out);
+                        out.var(state.deploymentId()).var(state.specHash()).var(state.taskStatesHash());
+                    },
+                    in -> new AllocationState(
+                            BasicCodecs.ALLOCATION_ID.take(in),
+                            EnumCodec.CLIENT_STATUS.take(in),
+                            EnumCodec.HEALTH.take(in),
+                            in.var(),
+                            in.var(),
+                            in.number()))
+            .rows();
 
     private final CommandCodec commands = new CommandCodec();
     private final JobCodec jobs = new JobCodec();
@@ -210,6 +233,8 @@ public final class GatewayCodec {
         } else if (ask instanceof WatchVariables watch) {
             writer.u8(WATCH_VARIABLES).i64(watch.requestId()).text(watch.nodeId());
             marks(watch.known());
+        } else if (ask instanceof ReadAllocationStates read) {
+            writer.u8(READ_ALLOCATION_STATES).i64(read.requestId()).text(read.nodeId());
         } else if (ask instanceof FindServers find) {
             writer.u8(FIND_SERVERS).i64(find.requestId());
         } else if (ask instanceof OfServer ofServer) {
@@ -275,6 +300,8 @@ public final class GatewayCodec {
         } else if (answer instanceof ChangedVariables changed) {
             writer.u8(CHANGED_VARIABLES).i64(changed.requestId());
             marks(changed.changed());
+        } else if (answer instanceof AllocationStates states) {
+            STATES.put(states.states(), writer.u8(ALLOCATION_STATES).i64(states.requestId()));
         } else if (answer instanceof Members members) {
             writer.u8(MEMBERS).i64(members.requestId());
             writer.var(members.members().size());
@@ -375,6 +402,7 @@ public final class GatewayCodec {
             case READ_SPEC -> new ReadSpec(requestId, new AllocationId(reader.i64(), reader.i64()));
             case READ_VARIABLES -> new ReadVariables(requestId, new AllocationId(reader.i64(), reader.i64()));
             case WATCH_VARIABLES -> new WatchVariables(requestId, reader.text(), marks());
+            case READ_ALLOCATION_STATES -> new ReadAllocationStates(requestId, reader.text());
             case FIND_SERVERS -> new FindServers(requestId);
             case READ -> new Read(requestId);
             case COLLECT -> new Collect(requestId);
@@ -429,6 +457,7 @@ public final class GatewayCodec {
             case MEMBERS -> new Members(requestId, members());
             case VARIABLES -> new Variables(requestId, variables());
             case CHANGED_VARIABLES -> new ChangedVariables(requestId, marks());
+            case ALLOCATION_STATES -> new AllocationStates(requestId, STATES.take(reader));
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());
             case SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer));
             case ROLLOUT -> new Rollout(requestId, reader.text(), RolloutCodecs.REPORT.take(reader));

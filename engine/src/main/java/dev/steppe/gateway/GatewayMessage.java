@@ -466,6 +466,39 @@ public sealed interface GatewayMessage {
     }
 
     /**
+     * What the servers know of the live allocations of a node; answered {@link AllocationStates}. A client compares
+     * this with what it runs and has reported: servers that were restored from a backup have lost some of both.
+     */
+    record ReadAllocationStates(long requestId, String nodeId) implements Ask {
+        /** Refuses null. */
+        public ReadAllocationStates {
+            Required.value("ReadAllocationStates.nodeId", nodeId);
+        }
+    }
+
+    /** The answer to {@link ReadAllocationStates}. */
+    record AllocationStates(long requestId, List<AllocationState> states) implements Answer {
+        /** Takes an ordered copy. */
+        public AllocationStates {
+            states = List.copyOf(states);
+        }
+    }
+
+    /**
+     * One live allocation, as the servers know it.
+     *
+     * @param specHash of the job version that it should run; 0 if that does not exist any more
+     * @param taskStatesHash {@code hashCode()} of its stored task states; 0 if there are none
+     */
+    record AllocationState(
+            AllocationId id,
+            Allocation.ClientStatus client,
+            Allocation.Health health,
+            long deploymentId,
+            long specHash,
+            int taskStatesHash) {}
+
+    /**
      * One allocation to run.
      *
      * @param specVersion the version whose spec it runs (a revert runs an earlier one)

@@ -10,9 +10,11 @@ import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What the clients of nodes should run, read from a view. */
 final class Assignments {
@@ -99,15 +102,35 @@ final class Assignments {
                 allocation.held());
     }
 
+    /** What the servers know of the live allocations of a node. */
+    static Answer states(GatewayMessage.ReadAllocationStates request, StateView view) {
+        NodeRow node = view.node(request.nodeId());
+        List<Allocation> rows = node == null ? List.of() : view.liveAllocationsOn(node.ordinal());
+        return new GatewayMessage.AllocationStates(
+                request.requestId(), rows.stream().map(row -> state(row, view)).toList());
+    }
+
+    private static GatewayMessage.AllocationState state(Allocation row, StateView view) {
+        JobVersion version = versionOf(row, view);
+        KeyValue taskStates = view.keyValue(TaskStateKeys.of(row.id()));
+        return new GatewayMessage.AllocationState(
+                row.id(),
+                row.status().client(),
+                row.status().health(),
+                row.origin().deploymentId(),
+                version == null ? 0 : version.specHash(),
+                taskStates == null ? 0 : taskStates.value().hashCode());
+    }
+
+    private static @Nullable JobVersion versionOf(Allocation row, StateView view) {
+        return view.jobVersion(
+                row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
+    }
+
     /** The job that an allocation runs. */
     static Answer spec(GatewayMessage.ReadSpec request, StateView view) {
         Allocation row = view.allocation(request.allocation());
-        JobVersion version = row == null
-                ? null
-                : view.jobVersion(
-                        row.slot().job(),
-                        row.origin().jobCreateIndex(),
-                        row.origin().jobVersion());
+        JobVersion version = row == null ? null : versionOf(row, view);
         return row == null || version == null
                 ? new Refused(request.requestId(), Refusal.of(RefusalCode.SPEC_NOT_FOUND, request.allocation()))
                 : new GatewayMessage.Spec(

@@ -74,6 +74,8 @@ public final class RequestHandler {
                     renew.requestId(), tasks.onRenewal(renew.nodeIds()), unregistered(renew.nodeIds(), view)));
         } else if (ask instanceof GatewayMessage.Sync sync) {
             answered.accept(Assignments.of(sync.requestId(), sync.nodeIds(), view));
+        } else if (ask instanceof GatewayMessage.ReadAllocationStates read) {
+            answered.accept(Assignments.states(read, view));
         } else if (ask instanceof GatewayMessage.ReadSpec read) {
             answered.accept(Assignments.spec(read, view));
         } else if (proposals.isFull() || reports.isFull()) {

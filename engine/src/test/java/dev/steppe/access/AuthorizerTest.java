@@ -38,6 +38,7 @@ final class AuthorizerTest {
             "Watch",
             "WatchVariables",
             "ReadSpec",
+            "ReadAllocationStates",
             "RegisterNodes",
             "ReportAllocations");
     private static final Set<String> OF_JOB_OWNERS = Set.of(

@@ -9,6 +9,7 @@ import dev.steppe.codec.AnyRecords;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -98,6 +99,16 @@ final class GatewayCodecTest {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         int lengthBytes = codec.encode(refused, peerLevel, buffer, 0);
         return ((GatewayMessage.Refused) codec.decode(buffer, 0, lengthBytes)).refusal();
+    }
+
+    /** Other builds read these bytes. */
+    @Example
+    void keepsTheFormOfMessagesAboutTheStatesOfAllocations() {
+        assertEquals("013107000000000000000261", hex(new GatewayMessage.ReadAllocationStates(7, "a")));
+        GatewayMessage.AllocationState state = new GatewayMessage.AllocationState(
+                new AllocationId(1, 2), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY, 3, 4, -5);
+        assertEquals(
+                "011d07000000000000000202040202060809", hex(new GatewayMessage.AllocationStates(7, List.of(state))));
     }
 
     /** Other builds read these bytes. */

@@ -3,6 +3,7 @@ package dev.steppe.agent.client;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.TaskState;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.gateway.GatewayMessage.AllocationState;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.History;
 import java.util.Collection;
@@ -10,6 +11,14 @@ import java.util.Collection;
 /** What the servers are told of an allocation. */
 final class AllocationReports {
     private AllocationReports() {}
+
+    /** Whether the servers have everything that {@code update} would tell them. */
+    static boolean isKnown(AllocationUpdate update, AllocationState state) {
+        Report report = of(update, state.deploymentId());
+        return report.client() == state.client()
+                && (report.health() == Health.UNKNOWN || report.health() == state.health())
+                && StoredTaskStates.isStored(update.tasks(), state.taskStatesHash());
+    }
 
     /** {@code deploymentId}: health that was found for another deployment is not reported. */
     static Report of(AllocationUpdate update, long deploymentId) {

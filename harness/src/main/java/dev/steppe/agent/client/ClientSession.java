@@ -6,6 +6,7 @@ import dev.steppe.client.ClientListener;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.cluster.GatewayClient;
+import dev.steppe.codec.JobCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.ReportAllocations;
@@ -60,6 +61,8 @@ public final class ClientSession implements Agent, ClientListener {
     private final Attempt heartbeat = new Attempt();
     private final Attempt watch = new Attempt();
     private final Attempt report = new Attempt();
+    private final Attempt comparison = new Attempt();
+    private final JobCodec jobs = new JobCodec();
     private final StoredTaskStates taskStates = new StoredTaskStates();
     private final VariableWatch variableWatch;
     private @Nullable ClientRuntime runtime;
@@ -69,6 +72,10 @@ public final class ClientSession implements Agent, ClientListener {
 
     private long seenIndex;
     private boolean isEverythingWanted;
+    /** Another leader has answered, whose state may have been restored from a backup. */
+    private boolean isComparisonWanted;
+    /** An answer was older than an earlier one; registering again tells why. */
+    private boolean isLogInDoubt;
     /** The last refusal of the machine; each is passed on once. */
     private String refusal = "";
 
@@ -93,9 +100,10 @@ public final class ClientSession implements Agent, ClientListener {
     private static final class Run {
         /** -1 = found after a restart. */
         private long jobVersion = -1;
-        /** The version that the servers want; another one may still be on its way. */
-        private long wantedVersion = -1;
+        /** What the servers want; the spec of another version may still be on its way. */
+        private @Nullable Assignment wanted;
 
+        private long specHash;
         private long deploymentId;
         private boolean isRequested;
         private boolean isStopping;
@@ -179,7 +187,7 @@ public final class ClientSession implements Agent, ClientListener {
             return registration.begin(nowMs) ? register(client) : 0;
         }
         int workCount = 0;
-        if (client.nodeChangeCount() != announcedChangeCount && registration.begin(nowMs)) {
+        if ((isLogInDoubt || client.nodeChangeCount() != announcedChangeCount) && registration.begin(nowMs)) {
             workCount += register(client);
         }
         if (heartbeat.begin(nowMs)) {
@@ -191,6 +199,9 @@ public final class ClientSession implements Agent, ClientListener {
         if ((!changes.isEmpty() || taskStates.isDue(nowMs)) && report.begin(nowMs)) {
             workCount += report(client);
         }
+        if (isComparisonWanted && comparison.begin(nowMs)) {
+            workCount += compare(client);
+        }
         workCount += variableWatch.doWork(client);
         return workCount;
     }
@@ -201,10 +212,19 @@ public final class ClientSession implements Agent, ClientListener {
 
     private int register(ClientRuntime client) {
         long changeCount = client.nodeChangeCount();
+        long seenBeforeIndex = seenIndex;
         RegisterNodes command = new RegisterNodes(List.of(client.node()));
         servers.ask(requestId -> new GatewayMessage.Propose(requestId, command), answer -> {
             isRegistered = answer instanceof GatewayMessage.Accepted;
             announcedChangeCount = isRegistered ? changeCount : announcedChangeCount;
+            if (answer instanceof GatewayMessage.Accepted accepted) {
+                isLogInDoubt = false;
+                if (accepted.index() <= seenBeforeIndex) {
+                    // A new entry below a known one: the region was restored, or has begun anew.
+                    seenIndex = accepted.index();
+                    isEverythingWanted = true;
+                }
+            }
             registration.end(nowMs() + RETRY_MS);
             String sentence = answer instanceof GatewayMessage.Refused refused ? refused.sentence() : "";
             if (!sentence.isEmpty() && !sentence.equals(refusal)) {
@@ -236,12 +256,13 @@ public final class ClientSession implements Agent, ClientListener {
         isEverythingWanted = false;
         servers.ask(requestId -> new GatewayMessage.Watch(requestId, nodeId, sinceIndex), answer -> {
             boolean isNew = true;
-            // An older answer is of a server that does not know yet that it lost the leadership.
             if (answer instanceof Assigned assigned && assigned.index() >= seenIndex) {
                 onAssigned(client, assigned);
             } else if (answer instanceof AssignmentChanges changes && changes.sinceIndex() == seenIndex) {
                 onChanges(client, changes);
             } else {
+                // An older answer is of a server that has lost the leadership without knowing it, or of a shorter log.
+                isLogInDoubt |= answer instanceof Assigned;
                 isNew = false;
                 isEverythingWanted |= sinceIndex == 0;
             }
@@ -251,6 +272,7 @@ public final class ClientSession implements Agent, ClientListener {
     }
 
     private void onAssigned(ClientRuntime client, Assigned assigned) {
+        isComparisonWanted |= !runs.isEmpty();
         seenIndex = assigned.index();
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
         for (Assignment assignment : assigned.assignments()) {
@@ -277,12 +299,49 @@ public final class ClientSession implements Agent, ClientListener {
 
     private void run(ClientRuntime client, Assignment assignment) {
         Run run = run(assignment.id());
-        run.wantedVersion = assignment.jobVersion();
-        if (!run.isRequested && !run.hasEnded && run.jobVersion != assignment.jobVersion()) {
+        run.wanted = assignment;
+        if (run.jobVersion != assignment.jobVersion()) {
+            readSpec(client, run);
+        }
+    }
+
+    private void readSpec(ClientRuntime client, Run run) {
+        Assignment assignment = run.wanted;
+        if (assignment != null && !run.isRequested && !run.hasEnded) {
             run.isRequested = true;
             servers.ask(
                     requestId -> new GatewayMessage.ReadSpec(requestId, assignment.id()),
                     answer -> onSpec(client, assignment, run, answer));
+        }
+    }
+
+    private int compare(ClientRuntime client) {
+        isComparisonWanted = false;
+        String nodeId = client.node().id();
+        servers.ask(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId), answer -> {
+            if (answer instanceof GatewayMessage.AllocationStates known) {
+                known.states().forEach(state -> compare(client, state));
+            } else {
+                isComparisonWanted |= !(answer instanceof GatewayMessage.Refused); // Servers of an older build refuse.
+            }
+            comparison.end(nowMs() + RETRY_MS);
+        });
+        return 1;
+    }
+
+    /** Reads a spec again that is not the one of the servers, and repeats a report that they do not have. */
+    private void compare(ClientRuntime client, GatewayMessage.AllocationState state) {
+        Run run = runs.get(state.id());
+        if (run == null) {
+            return;
+        }
+        if (run.specHash != state.specHash() || run.deploymentId != state.deploymentId()) {
+            readSpec(client, run);
+        }
+        AllocationUpdate reported = run.reported;
+        if (reported != null && !AllocationReports.isKnown(reported, state)) {
+            taskStates.forget(state.id());
+            changes.putIfAbsent(state.id(), reported);
         }
     }
 
@@ -297,6 +356,7 @@ public final class ClientSession implements Agent, ClientListener {
         run.isRequested = false;
         if (answer instanceof GatewayMessage.Spec spec) {
             run.jobVersion = spec.jobVersion();
+            run.specHash = jobs.specHash(spec.job());
             run.deploymentId = spec.deploymentId();
             AllocationUpdate reported = run.reported;
             if (reported != null && reported.deploymentId() == run.deploymentId) {
@@ -313,7 +373,7 @@ public final class ClientSession implements Agent, ClientListener {
                         assignment.held(),
                         List.of()));
             }
-            isEverythingWanted |= run.jobVersion < run.wantedVersion;
+            isEverythingWanted |= run.wanted != null && run.jobVersion < run.wanted.jobVersion();
         } else {
             isEverythingWanted = true; // The next answer names the allocation again, if it is still wanted.
         }

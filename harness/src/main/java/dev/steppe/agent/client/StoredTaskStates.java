@@ -62,9 +62,17 @@ final class StoredTaskStates {
         });
     }
 
-    /** The client has deleted the allocation. The servers keep its states as long as they keep the allocation. */
+    /** Forgets what was written of the allocation: the client has deleted it, or the servers have lost its states. */
     void forget(AllocationId id) {
         newest.remove(id);
+    }
+
+    /** Whether the servers have these states, if their stored value has {@code storedHash}; 0 = they have none. */
+    static boolean isStored(Map<String, TaskState> tasks, int storedHash) {
+        return tasks.isEmpty()
+                || Opaque.of(TaskStates.text(tasks, TaskStateKeys.VALUE_MAX_BYTES))
+                                .hashCode()
+                        == storedHash;
     }
 
     boolean isDue(long nowMs) {
