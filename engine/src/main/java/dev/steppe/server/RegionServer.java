@@ -200,6 +200,11 @@ public final class RegionServer implements AutoCloseable {
         return host.isRunning();
     }
 
+    /** Ends this server as a fault of its own would, for a reason that only its embedder knows. Does not block. */
+    public void halt(OperatingFault fault) {
+        failStop.halt(HaltSwitch.FAULT, String.valueOf(fault.getMessage()), fault);
+    }
+
     /** The fault that ended this server, one sentence; null if there was none. */
     public @Nullable String fault() {
         HaltSwitch.Halt fault = failStop.fault();

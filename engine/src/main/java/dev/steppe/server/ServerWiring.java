@@ -273,6 +273,7 @@ final class ServerWiring {
                 config.region(),
                 PeerRole.SERVER,
                 config.raft().memberId(),
+                config.raft().clusterId(),
                 world.wallClock().time());
         ExternalLinks forward = new ExternalLinks(
                 config,

@@ -122,7 +122,10 @@ abstract class CommandGroup implements Runnable {
     static final class Evaluations extends CommandGroup {}
 
     /** {@code steppe server} */
-    @Command(name = "server", description = "Shows servers.", subcommands = ServerMembersCommand.class)
+    @Command(
+            name = "server",
+            description = "Shows servers, and restores a lost region.",
+            subcommands = {ServerMembersCommand.class, ServerRestoreCommand.class})
     static final class Servers extends CommandGroup {}
 
     /** {@code steppe operator} */

@@ -5,6 +5,8 @@ import dev.steppe.raft.log.LogIdentity;
 import dev.steppe.raft.log.LogInspection;
 import dev.steppe.raft.log.LogInspection.Verdict;
 import dev.steppe.raft.log.LogPosition;
+import dev.steppe.raft.node.EmptyHashFile;
+import dev.steppe.raft.node.SkipFile;
 import dev.steppe.raft.snapshot.SnapshotHeader;
 import dev.steppe.raft.snapshot.SnapshotPosition;
 import dev.steppe.raft.snapshot.SnapshotStore;
@@ -65,10 +67,23 @@ final class LogCommand implements Runnable {
     private static int look(Path path, OutputOptions output, boolean showsSegments) throws OperatingFault {
         LogInspection inspection;
         try (ReadOnlyDirectory directory = ReadOnlyDirectory.open(path)) {
-            inspection = LogInspection.of(directory, newestSnapshot(directory, output));
+            inspection = withSmallFiles(LogInspection.of(directory, newestSnapshot(directory, output)), directory);
         }
         output.print(() -> LogDocument.text(inspection), out -> print(out, inspection, showsSegments));
         return inspection.verdict() == Verdict.DAMAGED ? SteppeMain.ERROR_EXIT_CODE : 0;
+    }
+
+    /** Adds the files that a start reads besides log and snapshot; throws the fault of a start for damaged skips. */
+    private static LogInspection withSmallFiles(LogInspection inspection, StorageDirectory directory)
+            throws OperatingFault {
+        LogIdentity identity = LogInspection.identityOf(directory);
+        if (identity == null || inspection.verdict() == Verdict.DAMAGED) {
+            return inspection;
+        }
+        SkipFile.read(directory, identity.clusterId());
+        return EmptyHashFile.damage(directory, identity.clusterId())
+                .map(inspection::with)
+                .orElse(inspection);
     }
 
     /** The newest valid snapshot, which a start would use; invalid ones are reported. */

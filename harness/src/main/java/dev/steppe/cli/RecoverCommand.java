@@ -5,10 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.raft.log.LogIdentity;
+import dev.steppe.raft.log.LogInspection;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.raft.recovery.ForceNewCluster;
 import dev.steppe.raft.recovery.ForceNewClusterVerdict;
 import dev.steppe.raft.recovery.NewGroup;
+import dev.steppe.raft.recovery.RecoveredClusterId;
 import dev.steppe.raft.storage.StorageDirectory;
 import dev.steppe.raft.storage.file.DirectoryVerdict;
 import dev.steppe.raft.storage.file.FileDirectory;
@@ -64,7 +67,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--cluster",
-            description = "The new cluster id, decimal or 0x…; default: a random one, which is printed.")
+            description = "The new cluster id, decimal or 0x…; default: one that agents accept, which is printed.")
     private @Nullable String cluster;
 
     @Option(names = "--by", description = "The operator's name, for the record; default: the user of this process.")
@@ -81,12 +84,11 @@ final class RecoverCommand implements Callable<Integer> {
         if (!isUnderstood) {
             throw new ParameterException(spec.commandLine(), "not without --unsafe-new-cluster");
         }
-        SeededEntropy entropy = SeededEntropy.fromSystem();
-        NewGroup wanted = wanted(cluster == null ? 1 | entropy.nextLong() : idOf(cluster));
+        NewGroup wanted = wanted();
         ForceNewClusterVerdict verdict;
         try (ReadOnlyDirectory old = ReadOnlyDirectory.open(source);
                 StorageDirectory fresh = hold()) {
-            verdict = ForceNewCluster.rescue(old, fresh, wanted, entropy);
+            verdict = ForceNewCluster.rescue(old, fresh, wanted, SeededEntropy.fromSystem());
         }
         if (verdict instanceof ForceNewClusterVerdict.Rescued rescued) {
             output.print(() -> document(wanted, rescued), out -> out.println(sentences(wanted, rescued)));
@@ -102,18 +104,23 @@ final class RecoverCommand implements Callable<Integer> {
         throw new OperatingFault("a server runs on " + target + ": name an empty directory");
     }
 
-    private NewGroup wanted(long clusterId) {
+    private NewGroup wanted() throws OperatingFault {
         Membership.Server member = member();
+        long nowMs = Clock.systemUTC().millis();
+        long clusterId = cluster == null ? RecoveredClusterId.after(oldClusterId(), nowMs) : idOf(cluster);
         try {
             String name = by == null ? System.getProperty("user.name") : by;
-            return new NewGroup(
-                    clusterId,
-                    member.host(),
-                    member.port(),
-                    name,
-                    Clock.systemUTC().millis());
+            return new NewGroup(clusterId, member.host(), member.port(), name, nowMs);
         } catch (IllegalArgumentException refusal) {
             throw new ParameterException(spec.commandLine(), "cannot be: " + refusal.getMessage(), refusal);
+        }
+    }
+
+    /** 0 if the identity cannot be read; the recovery then refuses the directory. */
+    private long oldClusterId() throws OperatingFault {
+        try (ReadOnlyDirectory old = ReadOnlyDirectory.open(source)) {
+            LogIdentity identity = LogInspection.identityOf(old);
+            return identity == null ? 0 : identity.clusterId();
         }
     }
 
@@ -147,7 +154,7 @@ final class RecoverCommand implements Callable<Integer> {
         return "Cluster 0x" + Long.toHexString(wanted.clusterId()) + " begins in " + target + " with member "
                 + rescued.memberId() + " alone and all entries up to " + rescued.lastIndex() + " (term "
                 + rescued.lastTerm() + ") of cluster 0x" + Long.toHexString(rescued.oldClusterId()) + ".\n" + tail
-                + "Start it with the new id and itself as the only member; let others join with empty directories.";
+                + "Start it with the new id, which an agent finds by itself; let others join with empty directories.";
     }
 
     private static String document(NewGroup wanted, ForceNewClusterVerdict.Rescued rescued) {

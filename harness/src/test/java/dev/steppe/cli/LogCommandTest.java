@@ -202,6 +202,21 @@ final class LogCommandTest {
                 document().get("damagedCopies").toString());
     }
 
+    @Test
+    void reportsADamagedEmptyHash() throws IOException {
+        Files.write(data.resolve("empty-hash"), new byte[24]);
+
+        tellsCleanAnd("empty-hash is damaged, and no entry depends on it");
+    }
+
+    @Test
+    void failsForDamagedSkipsAsAStartWould() throws IOException {
+        Files.write(data.resolve("skips"), new byte[24]);
+
+        assertEquals(1, run("log", "verify", data.toString()));
+        assertTrue(err.toString().contains("the file skips"), err::toString);
+    }
+
     private void tellsCleanAnd(String what) throws IOException {
         out.getBuffer().setLength(0);
         assertEquals(0, run("log", "verify", data.toString()));

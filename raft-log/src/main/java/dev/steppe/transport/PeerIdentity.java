@@ -8,7 +8,7 @@ package dev.steppe.transport;
  * @param role the peer's role in the cluster
  * @param memberId unique among the peers of this region and role; 1 or more
  * @param directoryId drawn when the peer's data directory was formatted, to distinguish a wiped disk under an old
- *     member id; 0 for a peer without one
+ *     member id; 0 for a peer without one. On a lane that several Raft groups share, a server sends its group's id
  * @param incarnation grows with every start on the same directory, to distinguish messages from before a restart; 0 or
  *     more
  */

@@ -36,6 +36,7 @@ final class ServerRole implements AutoCloseable {
     private final AgentConfig config;
     private final TcpLoops raftLoops;
     private final TcpLoops requestLoops;
+    private final PeerClusters peers;
     private final RegionServer server;
     private volatile Consumer<StateView> views = view -> {};
 
@@ -45,18 +46,38 @@ final class ServerRole implements AutoCloseable {
         this.config = config;
         raftLoops = new TcpLoops("raft", world.clock(), world.entropy().get(), world.haltSwitch());
         requestLoops = new TcpLoops("requests", world.clock(), world.entropy().get(), world.haltSwitch());
+        peers = new PeerClusters(config.region(), own.id(), requestLoops, credentials);
+        ServerDirectory directory = ServerDirectory.in(config.directory());
+        ClusterChoice choice = new ClusterChoice(new RegionClusterIds(config.region()), own, directory);
+        long clusterId;
         try {
+            clusterId = choice.choose(peers);
             ServerWorld.Network network = new ServerWorld.Network(
                             raftLoops, requestLoops, credentials, new RefusalLog())
                     .withLinks(config.limits().linksMax(), config.limits().linksPerAddressMax())
                     .withExclusiveRaftLoop();
             server = RegionServer.open(
-                    serverOf(config, own),
+                    serverOf(config, own, directory, clusterId),
                     world.with(network, view -> views.accept(view)).with(new TaskVariables(keys(config, own))));
         } catch (OperatingFault | RuntimeException fault) {
             closeLoops();
             throw fault;
         }
+        haltWhenReplaced(choice, clusterId, own.id());
+    }
+
+    /** Old servers that have a majority among themselves would go on directing clients beside a restored region. */
+    private void haltWhenReplaced(ClusterChoice choice, long clusterId, int ownId) {
+        List<HostAddress> members = server.status().group().membership().servers().stream()
+                .filter(member -> member.memberId() != ownId && member.port() > 0)
+                .map(member -> new HostAddress(member.host(), member.port()))
+                .toList();
+        peers.watch(members, peer -> {
+            OperatingFault replaced = choice.replacement(clusterId, peer);
+            if (replaced != null) {
+                server.halt(replaced);
+            }
+        });
     }
 
     /** Recovers the server; blocks meanwhile. */
@@ -66,7 +87,8 @@ final class ServerRole implements AutoCloseable {
         return new ServerRole(config, own, credentials, world);
     }
 
-    private static ServerConfig serverOf(AgentConfig config, AgentConfig.Server own) {
+    private static ServerConfig serverOf(
+            AgentConfig config, AgentConfig.Server own, ServerDirectory directory, long clusterId) {
         List<Member> members = new ArrayList<>();
         own.members().forEach((id, address) -> {
             Member member = new Member(id, address.host(), address.port());
@@ -75,7 +97,7 @@ final class ServerRole implements AutoCloseable {
         });
         RaftConfig.Options options = RaftConfig.Options.DEFAULT.withVotersWithin(RaftConfig.Options.ANY_DISTANCE);
         RaftConfig raft = new RaftConfig(
-                clusterId(config.region()),
+                clusterId,
                 config.region(),
                 own.id(),
                 members,
@@ -87,7 +109,7 @@ final class ServerRole implements AutoCloseable {
         own.others().forEach((name, region) -> lanes.add(new RegionLane(name, lanesOf(region.members()))));
         return new ServerConfig(
                 raft,
-                config.directory().resolve("server"),
+                directory.path(),
                 new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes, false),
                 ServerDefaults.work(own.plannerCount()),
                 own.watcher().settings(),
@@ -99,15 +121,6 @@ final class ServerRole implements AutoCloseable {
                 .map(member ->
                         new ServerLane(member.getKey(), member.getValue().next().toString()))
                 .toList();
-    }
-
-    /** Differs for regions of different names, so that a server never joins the log of another region. */
-    private static long clusterId(String region) {
-        long id = 1;
-        for (int i = 0; i < region.length(); i++) {
-            id = id * 1_000_003 + region.charAt(i);
-        }
-        return id & Long.MAX_VALUE;
     }
 
     /** How the API reaches the region. */
@@ -145,6 +158,7 @@ final class ServerRole implements AutoCloseable {
     }
 
     private void closeLoops() {
+        peers.close();
         requestLoops.close();
         raftLoops.close();
     }

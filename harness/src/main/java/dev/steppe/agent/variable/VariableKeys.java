@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.CopyOption;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -89,17 +91,44 @@ public final class VariableKeys {
         }
         byte[] key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
-        byte[] line = (Base64.getEncoder().encodeToString(key) + "\n").getBytes(StandardCharsets.US_ASCII);
+        return write(file, lineOf(key));
+    }
+
+    /** Appends the keys of {@code source} that {@code file} lacks, and makes that file if it is missing. */
+    public static void addAll(Path source, Path file) throws OperatingFault, IOException {
+        if (!Files.isRegularFile(source)) {
+            throw new OperatingFault(source + " is no file: name a copy of " + FILE_NAME);
+        }
+        List<Key> missing = new ArrayList<>(shared(source).read());
+        String present = "";
+        if (Files.exists(file)) {
+            missing.removeAll(shared(file).read());
+            present = Files.readString(file, StandardCharsets.ISO_8859_1).stripTrailing() + "\n";
+        }
+        if (!missing.isEmpty()) {
+            StringBuilder text = new StringBuilder(present);
+            missing.forEach(key -> text.append(lineOf(key.secret().getEncoded())));
+            Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+            write(file, text.toString(), StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    private static String lineOf(byte[] key) {
+        return Base64.getEncoder().encodeToString(key) + "\n";
+    }
+
+    /** Writes the whole file and forces it; false if it exists and {@code options} do not replace it. */
+    private static boolean write(Path file, String text, CopyOption... options) throws IOException {
         Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Path whole =
                 Files.createTempFile(directory, FILE_NAME, ".new", PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         try (FileChannel content = FileChannel.open(whole, StandardOpenOption.WRITE);
                 FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            for (ByteBuffer left = ByteBuffer.wrap(line); left.hasRemaining(); ) {
+            for (ByteBuffer left = StandardCharsets.ISO_8859_1.encode(text); left.hasRemaining(); ) {
                 content.write(left);
             }
             content.force(true);
-            Files.move(whole, file);
+            Files.move(whole, file, options);
             names.force(true); // Variables that are encrypted from now on must never outlive their key.
             return true;
         } catch (FileAlreadyExistsException exists) {

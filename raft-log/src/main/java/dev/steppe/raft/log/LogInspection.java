@@ -50,6 +50,14 @@ public record LogInspection(
         this(verdict, filePosition, reason, firstIndex, lastIndex, watermark, hardState, segments, List.of());
     }
 
+    /** The same with one more damaged copy. */
+    public LogInspection with(DamagedCopy copy) {
+        List<DamagedCopy> all = new ArrayList<>(damagedCopies);
+        all.add(copy);
+        return new LogInspection(
+                verdict, filePosition, reason, firstIndex, lastIndex, watermark, hardState, segments, List.copyOf(all));
+    }
+
     /** Condition of the log. */
     public enum Verdict {
         /** Complete. */

@@ -1,7 +1,9 @@
 package dev.steppe.raft.node;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.raft.log.LogInspection;
 import dev.steppe.raft.storage.StorageDirectory;
+import java.util.Optional;
 
 /**
  * The file {@value #FILE_NAME}: the hash that the state machine had before its first entry when the directory was last
@@ -25,8 +27,15 @@ public final class EmptyHashFile {
                 || new LongArrayFile(FILE_NAME, MAGIC, newClusterId).write(to, values);
     }
 
+    /** The damage of the file, which a start repairs; empty if it is valid or absent. */
+    public static Optional<LogInspection.DamagedCopy> damage(StorageDirectory directory, long clusterId)
+            throws OperatingFault {
+        long[] values = new LongArrayFile(FILE_NAME, MAGIC, clusterId).read(directory);
+        return values == null ? Optional.of(new LogInspection.DamagedCopy(FILE_NAME, 0, true)) : Optional.empty();
+    }
+
     /**
-     * Stores {@code emptyHash} durably, if it has changed and the disk has space.
+     * Stores {@code emptyHash} durably, if it has changed or was damaged, and the disk has space.
      *
      * @param snapshotIndex last entry of the newest snapshot, 0 if there is none
      * @return last entry of the newest snapshot that was taken with the previous way of hashing; 0 if there is none, as
@@ -42,7 +51,7 @@ public final class EmptyHashFile {
             notedHash = values[0];
             formerIndex = values[1];
         }
-        if (emptyHash == notedHash) {
+        if (emptyHash == notedHash && values != null) {
             return formerIndex;
         }
         // If the disk has no space for it, the next start tries again.

@@ -88,7 +88,7 @@ public final class ForceNewCluster {
         }
         ForceNewClusterVerdict.Rescued rescued = new ForceNewClusterVerdict.Rescued(
                 old.clusterId(),
-                old.memberId(),
+                wanted.memberId() == 0 ? old.memberId() : wanted.memberId(),
                 directoryId,
                 snapshot.index(),
                 snapshot.index() + digest.count(),

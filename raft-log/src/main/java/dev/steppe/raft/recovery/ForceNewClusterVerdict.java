@@ -6,7 +6,7 @@ public sealed interface ForceNewClusterVerdict {
      * The new group is complete, forced and read back.
      *
      * @param oldClusterId identity of the old group
-     * @param memberId the only member, with its old id
+     * @param memberId the only member, with its old id unless another was requested
      * @param directoryId id of the new directory
      * @param snapshotIndex last entry of its snapshot; 0 if there is none
      * @param lastIndex last entry that was kept
