@@ -286,6 +286,19 @@ final class AllocationTable {
         return running;
     }
 
+    /** The tasks that run, of every allocation that has any. */
+    Map<AllocationId, SortedMap<String, RunningTask>> running() {
+        Map<AllocationId, SortedMap<String, RunningTask>> running = new LinkedHashMap<>();
+        runners.forEach((id, runner) -> runner.allocation()
+                .group()
+                .tasks()
+                .forEach(task -> runner.task(task.name())
+                        .flatMap(TaskRunner::running)
+                        .ifPresent(found -> running.computeIfAbsent(id, unused -> new TreeMap<>())
+                                .put(task.name(), found))));
+        return running;
+    }
+
     private List<TaskRunner> chosen(AllocationId id, String task) throws OperatingFault {
         AllocationRunner runner = known(id);
         List<TaskRunner> chosen = runner.allocation().group().tasks().stream()

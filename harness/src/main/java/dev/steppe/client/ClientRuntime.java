@@ -8,6 +8,7 @@ import dev.steppe.client.driver.ExecOutput;
 import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskStats;
+import dev.steppe.client.fingerprint.MachineCounters;
 import dev.steppe.client.fingerprint.NodeFingerprint;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
@@ -17,6 +18,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +55,9 @@ public final class ClientRuntime implements AutoCloseable {
     private final DirectoryLock lock;
     private final ThreadPoolExecutor workers = pool("steppe-worker");
     private final ThreadPoolExecutor checkers = pool("steppe-check");
+    private final ThreadPoolExecutor samplers = pool("steppe-sample");
     private final EventLoop loop;
+    private final UsageMeter usage;
     private final ClientParts parts;
     private volatile Announcement announcement;
     /** What was found last; owned by the client's thread. */
@@ -73,6 +78,8 @@ public final class ClientRuntime implements AutoCloseable {
         this.lock = lock;
         announcement = new Announcement(fingerprint(), 0);
         loop = new EventLoop("steppe-client", config.nanoClock());
+        usage = new UsageMeter(
+                new Sampler.Threads(loop, samplers, config.nanoClock(), config.epochClock()), config.directory());
         parts = new ClientParts(
                 config, announcement.node, loop, workers, checkers, drivers.byName(), volumes, listener);
         allocations = new AllocationTable(
@@ -292,6 +299,26 @@ public final class ClientRuntime implements AutoCloseable {
                 }));
     }
 
+    /**
+     * What the running tasks of an allocation have used lately, by name; may take half a second. Empty if none runs.
+     */
+    public CompletionStage<SortedMap<String, Measurement<TaskStats>>> measureTasks(AllocationId id) {
+        return call(() -> {
+                    Map<AllocationId, SortedMap<String, RunningTask>> running = allocations.running();
+                    return usage.tasks(
+                            running.getOrDefault(id, Collections.emptySortedMap()),
+                            running.values().stream()
+                                    .flatMap(tasks -> tasks.values().stream())
+                                    .toList());
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** What this machine has used lately; may take half a second. */
+    public CompletionStage<Measurement<MachineCounters>> measureMachine() {
+        return call(usage::machine).thenCompose(Function.identity());
+    }
+
     /** The latest answers of an allocation's checks. Reports have them as they were when a check last changed. */
     public CompletionStage<List<CheckResult>> checks(AllocationId id) {
         return call(() -> allocations.checks(id));
@@ -366,6 +393,7 @@ public final class ClientRuntime implements AutoCloseable {
     public void close() {
         loop.close();
         checkers.shutdownNow();
+        samplers.shutdownNow();
         workers.shutdown();
         try {
             if (!workers.awaitTermination(CLOSE_MAX_S, TimeUnit.SECONDS)) {

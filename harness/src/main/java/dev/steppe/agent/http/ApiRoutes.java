@@ -45,6 +45,7 @@ final class ApiRoutes {
         routes.addAll(new FileRoutes(executor).routes());
         routes.add(new ExecRoute().route());
         routes.addAll(NodeRoutes.routes());
+        routes.addAll(UsageRoutes.routes());
         routes.addAll(NodePoolRoutes.routes());
         routes.addAll(NamespaceRoutes.routes());
         routes.addAll(VolumeRoutes.routes());

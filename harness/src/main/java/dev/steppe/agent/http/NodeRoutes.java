@@ -14,7 +14,6 @@ import dev.steppe.agent.json.Times;
 import dev.steppe.command.Command;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
@@ -76,9 +75,7 @@ final class NodeRoutes {
                         "/v1/node/{id}/evaluate",
                         "evaluates every job that runs on a node",
                         "NodeWritten",
-                        NodeRoutes::evaluate),
-                Route.read("/v1/client/stats", "shows what a node uses", "NodeStats", NodeRoutes::stats)
-                        .with("node_id"));
+                        NodeRoutes::evaluate));
     }
 
     private static Found list(Call call, RegionState state) {
@@ -243,45 +240,5 @@ final class NodeRoutes {
             default -> throw new RequestRefused(BAD_REQUEST, "Eligibility must be eligible or ineligible");
         };
         return propose(call, new Command.SetEligibility(nodeIds, wanted));
-    }
-
-    /** A simulated node uses what its allocations reserve. */
-    private static Found stats(Call call, RegionState state) {
-        String wanted = call.query().text("node_id");
-        List<NodeClient> clients = call.region().access().clients();
-        NodeRow row = wanted.isEmpty() && !clients.isEmpty()
-                ? state.view().node(clients.get(0).runtime().node().id())
-                : named(wanted, state);
-        if (row == null) {
-            return Found.nothing(state, Table.NODES, NO_NODE);
-        }
-        return Found.ofNode(row.node().id(), row.modifyIndex(), () -> {
-            Resources capacity = row.node().capacity();
-            long usedBytes = (long) (capacity.memoryMb() - state.view().freeMemoryMb(row.ordinal())) << 20;
-            long totalBytes = (long) capacity.memoryMb() << 20;
-            long usedDiskBytes = (long) (capacity.diskMb() - state.view().freeDiskMb(row.ordinal())) << 20;
-            long diskBytes = (long) capacity.diskMb() << 20;
-            ObjectNode node = JsonNodeFactory.instance.objectNode();
-            node.putObject("Memory")
-                    .put("Total", totalBytes)
-                    .put("Available", totalBytes - usedBytes)
-                    .put("Used", usedBytes)
-                    .put("Free", totalBytes - usedBytes);
-            node.putArray("CPU");
-            node.putArray("DiskStats")
-                    .addObject()
-                    .put("Device", "simulated")
-                    .put("Mountpoint", "/")
-                    .put("Size", diskBytes)
-                    .put("Used", usedDiskBytes)
-                    .put("Available", diskBytes - usedDiskBytes)
-                    .put("UsedPercent", diskBytes == 0 ? 0 : 100.0 * usedDiskBytes / diskBytes)
-                    .put("InodesUsedPercent", 0);
-            node.putArray("DeviceStats");
-            node.put("Uptime", 0);
-            node.put("CPUTicksConsumed", (double)
-                    (capacity.cpuMhz() - state.view().freeCpuMhz(row.ordinal())));
-            return node;
-        });
     }
 }

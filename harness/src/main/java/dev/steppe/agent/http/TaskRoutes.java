@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/** Requests to the client of an allocation's node: logs, signals, restarts, and what the tasks use. */
+/** Requests to the client of an allocation's node: logs, signals, restarts and checks. */
 final class TaskRoutes {
     /** The beginning of the paths of these routes. */
     static final String PREFIX = "/v1/client/";
@@ -78,12 +78,6 @@ final class TaskRoutes {
         return List.of(
                 Route.write(
                         "GET",
-                        "/v1/client/allocation/{id}/stats",
-                        "shows what an allocation uses",
-                        "AllocationStats",
-                        TaskRoutes::stats),
-                Route.write(
-                        "GET",
                         "/v1/client/allocation/{id}/checks",
                         "shows the checks of an allocation",
                         "AllocationChecks",
@@ -96,7 +90,7 @@ final class TaskRoutes {
                         TaskRoutes::states));
     }
 
-    private static Allocation row(Call call) {
+    static Allocation row(Call call) {
         RegionState state = call.region().feed().state();
         AllocationId id = state.rows().ids().allocation(call.path("id"));
         Allocation row = id == null ? null : state.view().allocation(id);
@@ -184,15 +178,6 @@ final class TaskRoutes {
 
     private static Written done() {
         return new Written(0, JsonNodeFactory.instance.objectNode().put("Index", 0));
-    }
-
-    private static CompletionStage<Written> stats(Call call) {
-        AllocationId id = call.region().ids().allocation(call.path("id"));
-        NodeClient client = id == null ? null : call.region().access().clientOf(id);
-        if (id == null || client == null) {
-            return CompletableFuture.completedFuture(new Written(0, TaskUsage.simulated(row(call))));
-        }
-        return client.runtime().stats(id).handle((stats, fault) -> new Written(0, TaskUsage.of(stats)));
     }
 
     /** Where a client shows the states of the tasks of {@code allocation}. */

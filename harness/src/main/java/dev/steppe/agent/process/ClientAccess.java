@@ -12,6 +12,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ record ClientAccess(String region, MachineClient machine, StateView view) implem
     @Override
     public DryRun explain(Job job) {
         throw new UnsupportedOperationException("a client plans nothing");
+    }
+
+    @Override
+    public List<NodeClient> clients() {
+        return List.of(machine);
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 /** A task in a container. Any thread. */
 final class ContainerTask implements RunningTask {
     private static final long ANSWER_MAX_MS = 60_000;
+    private static final long STATS_MAX_MS = 10_000;
 
     private final EngineClient engine;
     private final String id;
@@ -93,12 +94,35 @@ final class ContainerTask implements RunningTask {
             return TaskStats.NONE;
         }
         try {
-            JsonNode use = engine.ask(Request.get(path("/stats?stream=false&one-shot=true")), ANSWER_MAX_MS);
-            return new TaskStats(
-                    use.at("/memory_stats/usage").asLong(),
-                    use.at("/cpu_stats/cpu_usage/total_usage").asLong());
+            JsonNode use = engine.ask(Request.get(path("/stats?stream=false&one-shot=true")), STATS_MAX_MS);
+            JsonNode memory = use.at("/memory_stats/usage");
+            JsonNode cpuTime = use.at("/cpu_stats/cpu_usage/total_usage");
+            if (!memory.isNumber() || !cpuTime.isNumber()) {
+                throw new IOException("the container engine does not measure it");
+            }
+            return new TaskStats(memory.asLong(), cpuTime.asLong(), residentBytes(use.at("/memory_stats/stats")));
         } catch (IOException e) {
             throw DriverFault.passing("what the container " + id + " uses is not known: " + e.getMessage());
+        }
+    }
+
+    /** Docker passes on the counters of the control group, of version 1 or 2; Podman only lists the processes. */
+    private long residentBytes(JsonNode counters) {
+        if (counters.has("total_rss")) {
+            return counters.path("total_rss").asLong()
+                    + counters.path("total_mapped_file").asLong();
+        } else if (counters.has("anon")) {
+            return counters.path("anon").asLong() + counters.path("file_mapped").asLong();
+        }
+        try {
+            JsonNode top = engine.ask(Request.get(path("/top?ps_args=-o%20pid,rss")), STATS_MAX_MS);
+            long kibibytes = 0;
+            for (JsonNode process : top.path("Processes")) {
+                kibibytes += process.path(1).asLong();
+            }
+            return kibibytes > 0 && top.at("/Titles/1").asText().equals("RSS") ? kibibytes << 10 : TaskStats.UNKNOWN;
+        } catch (IOException unlisted) {
+            return TaskStats.UNKNOWN;
         }
     }
 

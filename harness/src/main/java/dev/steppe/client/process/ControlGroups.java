@@ -216,7 +216,16 @@ final class ControlGroups {
         if (memoryBytes.isEmpty() || cpuNs.isEmpty()) {
             return null;
         }
-        return new TaskStats(memoryBytes.getAsLong(), cpuNs.getAsLong() * (isUnified ? 1_000 : 1));
+        return new TaskStats(
+                memoryBytes.getAsLong(), cpuNs.getAsLong() * (isUnified ? 1_000 : 1), residentBytes(runId));
+    }
+
+    /** Anonymous memory and mapped files, without the cache of files that were only read or written. */
+    private long residentBytes(String runId) {
+        Path counts = group(isUnified ? "" : "memory", runId).resolve("memory.stat");
+        OptionalLong anonymous = number(counts, isUnified ? "anon" : "total_rss");
+        OptionalLong mapped = number(counts, isUnified ? "file_mapped" : "total_mapped_file");
+        return anonymous.isEmpty() ? TaskStats.UNKNOWN : anonymous.getAsLong() + mapped.orElse(0);
     }
 
     /** The number after {@code name} in a file of lines; the only number of the file if the name is empty. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.URI;
@@ -186,6 +187,32 @@ final class ReportedTasksTest {
         JsonNode task = api.read("/v1/allocation/" + id).at("/TaskStates/main");
         assertEquals(List.of("Received", "Task Setup", "Started", "Terminated"), task.findValuesAsText("Type"));
         assertTrue(task.path("FinishedAt").isTextual());
+    }
+
+    @Test
+    void aTaskThatComputesUsesProcessorsAndTheFileThatItWroteIsNotResident() throws Exception {
+        Path written = directory.resolve("written");
+        String script = "head -c 50000000 /dev/zero > local/file; touch " + written + "; while :; do :; done";
+        submit("busy", "staying", "", task("main", script, ""));
+        String stats = "/v1/client/allocation/" + running("busy").path("ID").asText() + "/stats";
+        Eventually.holds("the file is written", () -> Files.exists(written));
+        JsonNode usage = Eventually.value(
+                () -> api.read(stats).path("ResourceUsage"),
+                found -> found.at("/CpuStats/Percent").asDouble() > 0);
+        api.done("DELETE", "/v1/job/busy", "");
+        assertTrue(usage.at("/CpuStats/TotalTicks").asDouble() > 0, usage.toString());
+        long residentBytes = usage.at("/MemoryStats/RSS").asLong();
+        assertTrue(residentBytes > 0 && residentBytes < 25_000_000, usage.toString());
+    }
+
+    @Test
+    void aServerShowsWhatTheMachineOfItsClientUses() throws Exception {
+        String id = api.read("/v1/nodes").at("/0/ID").asText();
+        JsonNode attributes = api.read("/v1/node/" + id).path("Attributes");
+        JsonNode usage = api.read("/v1/client/stats?node_id=" + id);
+        assertEquals(attributes.path("unique.storage.volume"), usage.at("/DiskStats/0/Device"));
+        assertEquals(attributes.path("cpu.numcores").asInt(), usage.path("CPU").size());
+        assertTrue(usage.path("Uptime").asLong() > 0 && usage.at("/Memory/Used").asLong() > 0, usage.toString());
     }
 
     @Test

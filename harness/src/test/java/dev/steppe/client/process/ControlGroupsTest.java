@@ -42,7 +42,23 @@ final class ControlGroupsTest {
         assertTrue(groups.isOomKilled("run"));
         Files.writeString(group.resolve("memory.current"), "4096\n");
         Files.writeString(group.resolve("cpu.stat"), "usage_usec 7\nuser_usec 3\n");
-        assertEquals(new TaskStats(4_096, 7_000), groups.stats("run"));
+        assertEquals(new TaskStats(4_096, 7_000, TaskStats.UNKNOWN), groups.stats("run"));
+        Files.writeString(group.resolve("memory.stat"), "anon 1000\nfile 3000\nfile_mapped 24\n");
+        assertEquals(new TaskStats(4_096, 7_000, 1_024), groups.stats("run"));
+    }
+
+    @Test
+    void versionOneCountsResidentMemoryWithoutTheCache() throws IOException {
+        for (String controller : List.of("memory", "cpu", "cpuacct")) {
+            Files.createDirectory(root.resolve(controller));
+        }
+        ControlGroups groups = ControlGroups.under(root, "exec");
+        groups.create("run", null, false);
+        Path memory = root.resolve("memory/steppe/exec.run");
+        Files.writeString(memory.resolve("memory.usage_in_bytes"), "4096\n");
+        Files.writeString(memory.resolve("memory.stat"), "total_cache 3000\ntotal_rss 1000\ntotal_mapped_file 24\n");
+        Files.writeString(root.resolve("cpuacct/steppe/exec.run/cpuacct.usage"), "7\n");
+        assertEquals(new TaskStats(4_096, 7, 1_024), groups.stats("run"));
     }
 
     @Test
