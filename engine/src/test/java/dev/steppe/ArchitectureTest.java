@@ -38,7 +38,7 @@ final class ArchitectureTest {
                     model.placement  | DETERMINISTIC | model.job model.job.policy
                     model.retention  | DETERMINISTIC | model.placement
                     model.rollout    | DETERMINISTIC | model.job model.placement
-                    model.refusal    | DETERMINISTIC | model.placement
+                    model.refusal    | DETERMINISTIC | model.job model.placement
                     api              | IO            | model.* raft.api transport.tls
                     model.volume     | DETERMINISTIC | model.job model.placement
                     model.keyvalue   | DETERMINISTIC | model.job

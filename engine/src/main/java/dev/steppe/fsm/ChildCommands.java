@@ -58,8 +58,11 @@ final class ChildCommands {
             return JobCommands.missing(entry, command.parent());
         }
         Parameterized rule = parent.spec().lineage().parameterized();
-        if (rule == null || parent.spec().lineage().dispatched() || parent.stopped()) {
-            return entry.refused(RefusalCode.JOB_NOT_DISPATCHABLE, command.parent());
+        if (rule == null || parent.spec().lineage().dispatched()) {
+            return entry.refused(RefusalCode.JOB_NOT_PARAMETERIZED, command.parent());
+        }
+        if (parent.stopped()) {
+            return entry.refused(RefusalCode.PARENT_STOPPED, command.parent());
         }
         Refusal refusal = violation(rule, command);
         if (refusal != null) {
@@ -85,8 +88,11 @@ final class ChildCommands {
         JobVersion parent = entry.state().job(command.parent());
         Lineage.Periodic periodic =
                 parent == null ? null : parent.spec().lineage().periodic();
-        if (parent == null || periodic == null || parent.stopped()) {
-            return entry.refused(RefusalCode.JOB_NOT_LAUNCHABLE, command.parent());
+        if (parent == null || periodic == null) {
+            return entry.refused(RefusalCode.JOB_NOT_PERIODIC, command.parent());
+        }
+        if (parent.stopped()) {
+            return entry.refused(RefusalCode.PARENT_STOPPED, command.parent());
         }
         JobKey key = keyOf(parent, PERIODIC + command.launchTimeMs() / 1_000);
         if (entry.state().job(key) != null) {

@@ -8,6 +8,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.Deployment.Canaries;
@@ -46,11 +47,9 @@ final class DeploymentCommands {
         if (refusal != null || deployment == null) {
             return refusal == null ? entry.done() : refusal;
         }
-        String reason = deployment.status() == DeploymentStatus.PENDING
-                ? "it is pending, and has no canaries before it runs"
-                : notReady(entry, deployment, command.groups());
-        if (reason != null) {
-            return entry.refused(RefusalCode.DEPLOYMENT_NOT_PROMOTED, deployment.id(), reason);
+        Refusal notReady = notReady(entry, deployment, command.groups());
+        if (notReady != null) {
+            return entry.refused(notReady);
         }
         List<GroupState> groups = new ArrayList<>();
         for (GroupState group : deployment.groups()) {
@@ -69,22 +68,39 @@ final class DeploymentCommands {
         return names.isEmpty() || names.contains(group.group());
     }
 
-    /** Why groups cannot be promoted, group by group; null if all can. */
-    private static @Nullable String notReady(EntryTx entry, Deployment deployment, List<String> names) {
-        List<String> reasons = new ArrayList<>();
+    /** Why the named groups cannot be promoted; null if all can. */
+    private static @Nullable Refusal notReady(EntryTx entry, Deployment deployment, List<String> names) {
+        if (deployment.status() == DeploymentStatus.PENDING) {
+            return Refusal.of(
+                    RefusalCode.DEPLOYMENT_NOT_PROMOTED,
+                    deployment.id(),
+                    "it is pending, and has no canaries before it runs");
+        }
         for (String name : names) {
             if (deployment.groups().stream().noneMatch(group -> group.group().equals(name))) {
-                reasons.add("it has no group " + name);
+                return Refusal.of(RefusalCode.DEPLOYMENT_NOT_PROMOTED, deployment.id(), "it has no group " + name);
             }
         }
-        for (GroupState group : deployment.groups()) {
-            int desired = group.canaries().desiredCount();
-            int healthy = healthyCount(entry, group);
-            if (isNamed(names, group) && desired > 0 && healthy < desired) {
-                reasons.add("group " + group.group() + " has " + healthy + "/" + desired + " healthy canaries");
-            }
+        List<GroupState> unhealthy = deployment.groups().stream()
+                .filter(group -> isNamed(names, group)
+                        && healthyCount(entry, group) < group.canaries().desiredCount())
+                .toList();
+        if (unhealthy.isEmpty()) {
+            return null;
         }
-        return reasons.isEmpty() ? null : String.join(", ", reasons);
+        StringBuilder others = new StringBuilder();
+        for (GroupState group : unhealthy.subList(1, unhealthy.size())) {
+            others.append(", group " + group.group() + " has " + healthyCount(entry, group) + "/"
+                    + group.canaries().desiredCount() + " healthy canaries");
+        }
+        GroupState first = unhealthy.get(0);
+        return Refusal.of(
+                RefusalCode.CANARIES_NOT_HEALTHY,
+                deployment.id(),
+                first.group(),
+                healthyCount(entry, first),
+                first.canaries().desiredCount(),
+                others);
     }
 
     private static int healthyCount(EntryTx entry, GroupState group) {

@@ -11,6 +11,7 @@ import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
 import java.util.ArrayList;
@@ -160,28 +161,35 @@ final class JobCommands {
      * otherwise.
      */
     static @Nullable CommandOutcome otherKind(EntryTx entry, Job job) {
-        String breach = kindBreach(entry.state().job(job.key()), job);
-        return breach.isEmpty() ? null : entry.refused(RefusalCode.JOB_KIND_CHANGED, breach);
+        Refusal refusal = kindChange(entry.state().job(job.key()), job);
+        return refusal == null ? null : entry.refused(refusal);
     }
 
-    /** Why {@code job} cannot replace {@code current}, which is of another kind; empty if it can. */
-    static String kindBreach(@Nullable JobVersion current, Job job) {
+    /** Why {@code job} cannot replace {@code current}, which is of another kind; null if it can. */
+    static @Nullable Refusal kindChange(@Nullable JobVersion current, Job job) {
         if (current == null) {
-            return "";
+            return null;
         }
         Job before = current.spec();
-        String what = "";
         if (before.type() != job.type()) {
-            what = "Type is " + job.type().text() + ", but the existing job has "
-                    + before.type().text();
-        } else if ((before.lineage().periodic() == null) != (job.lineage().periodic() == null)) {
-            what = "Periodic is set in only one of the old and new job";
-        } else if ((before.lineage().parameterized() == null) != (job.lineage().parameterized() == null)) {
-            what = "ParameterizedJob is set in only one of the old and new job";
+            return Refusal.of(
+                    RefusalCode.JOB_TYPE_CHANGED,
+                    job.type().text(),
+                    before.type().text(),
+                    job.key());
         }
-        return what.isEmpty()
-                ? ""
-                : what + "; the kind of an existing job cannot change: purge job " + job.key() + " first";
+        boolean isPeriodic = job.lineage().periodic() != null;
+        if (isPeriodic != (before.lineage().periodic() != null)) {
+            return Refusal.of(
+                    isPeriodic ? RefusalCode.JOB_BECAME_PERIODIC : RefusalCode.JOB_NO_LONGER_PERIODIC, job.key());
+        }
+        boolean isParameterized = job.lineage().parameterized() != null;
+        if (isParameterized != (before.lineage().parameterized() != null)) {
+            return Refusal.of(
+                    isParameterized ? RefusalCode.JOB_BECAME_PARAMETERIZED : RefusalCode.JOB_NO_LONGER_PARAMETERIZED,
+                    job.key());
+        }
+        return null;
     }
 
     /** The refusal if the job has changed since the submitter read it; null otherwise. */

@@ -14,9 +14,10 @@ public final class SubmissionPreview {
 
     /** Why the job would be refused although it breaks no rule itself, one sentence; empty if it would be stored. */
     public static String refusal(StateView state, Job job) {
-        return state.config().rejectsJobs()
-                ? Refusal.of(RefusalCode.JOBS_REJECTED).message()
-                : JobCommands.kindBreach(state.job(job.key()), job);
+        Refusal refusal = state.config().rejectsJobs()
+                ? Refusal.of(RefusalCode.JOBS_REJECTED)
+                : JobCommands.kindChange(state.job(job.key()), job);
+        return refusal == null ? "" : refusal.message();
     }
 
     /** The row that would be current afterwards: the stored one if the specification is unchanged. */

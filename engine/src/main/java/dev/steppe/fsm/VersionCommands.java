@@ -198,7 +198,8 @@ final class VersionCommands {
             return JobCommands.missing(entry, key);
         }
         if (current.spec().lineage().isParent()) {
-            return entry.refused(RefusalCode.PARENT_NOT_EVALUATED, key);
+            String kind = current.spec().lineage().periodic() != null ? "periodic" : "parameterized";
+            return entry.refused(RefusalCode.PARENT_NOT_EVALUATED, kind, key);
         }
         if (command.forceReschedule()) {
             for (Allocation row : entry.state().allocationsOfJob(key)) {

@@ -1,6 +1,7 @@
 package dev.steppe.model.placement;
 
 import dev.steppe.base.Invariant;
+import java.util.HexFormat;
 import java.util.Locale;
 
 /**
@@ -23,6 +24,16 @@ public record AllocationId(long term, long sequence) implements Comparable<Alloc
             throw Invariant.broken("row of a plan out of range: row", row);
         }
         return new AllocationId(term, planSequence << ROW_BITS | row);
+    }
+
+    /** The id that {@link #toString} has written; refuses other text with an {@link IllegalArgumentException}. */
+    public static AllocationId parse(String text) {
+        String digits = text.replace("-", "");
+        if (digits.length() != 32) {
+            throw new IllegalArgumentException(text + " is not the id of an allocation");
+        }
+        return new AllocationId(
+                HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, 32));
     }
 
     @Override

@@ -2,8 +2,8 @@ package dev.steppe.model.refusal;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.base.Required;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,7 +24,10 @@ public record Refusal(RefusalCode code, SortedMap<String, String> arguments) {
         }
     }
 
-    /** A refusal with one value for each parameter of the code, in the order of its message. */
+    /**
+     * A refusal with one value for each parameter of the code, in the order of its message. A {@link JobKey} for the
+     * parameter {@code job} also gives the arguments {@code job.namespace} and {@code job.id}.
+     */
     public static Refusal of(RefusalCode code, Object... values) {
         List<String> parameters = code.parameters();
         if (values.length != parameters.size()) {
@@ -33,6 +36,10 @@ public record Refusal(RefusalCode code, SortedMap<String, String> arguments) {
         SortedMap<String, String> arguments = new TreeMap<>();
         for (int i = 0; i < values.length; i++) {
             arguments.put(parameters.get(i), String.valueOf(values[i]));
+            if (values[i] instanceof JobKey job) {
+                arguments.put(parameters.get(i) + ".namespace", job.namespace());
+                arguments.put(parameters.get(i) + ".id", job.id());
+            }
         }
         return new Refusal(code, arguments);
     }
@@ -80,20 +87,11 @@ public record Refusal(RefusalCode code, SortedMap<String, String> arguments) {
 
     private static String format(String parameter, String value, IdFormat ids) {
         return switch (parameter) {
-            case "allocation" -> ids.text(allocationId(value));
+            case "allocation" -> ids.text(AllocationId.parse(value));
             case "evaluation" -> ids.evaluationText(Long.parseLong(value));
             case "deployment" -> ids.deploymentText(Long.parseLong(value));
             case "node" -> ids.nodeText(value);
             default -> value;
         };
-    }
-
-    private static AllocationId allocationId(String text) {
-        String digits = text.replace("-", "");
-        if (digits.length() != 32) {
-            throw new IllegalArgumentException(text + " is not the id of an allocation");
-        }
-        return new AllocationId(
-                HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, 32));
     }
 }

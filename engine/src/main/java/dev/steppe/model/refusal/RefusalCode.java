@@ -49,8 +49,9 @@ public enum RefusalCode {
     JOBS_REJECTED(Category.WRONG_STATE, "the region takes no jobs; set RejectJobRegistration to false to let it"),
     JOB_POOL_MISSING(Category.INVALID_JOB, "node pool {pool} does not exist here; create it, or name another one"),
     CHILD_NAME_INVALID(Category.INVALID_JOB, "the name of a child must have 1 to {limit} characters, and has {length}"),
-    JOB_NOT_DISPATCHABLE(Category.WRONG_STATE, "job {job} is not parameterized, or it is stopped"),
-    JOB_NOT_LAUNCHABLE(Category.WRONG_STATE, "job {job} is not there, not periodic, or stopped"),
+    JOB_NOT_PARAMETERIZED(Category.WRONG_STATE, "job {job} is not parameterized"),
+    PARENT_STOPPED(Category.WRONG_STATE, "job {job} is stopped; submit it again to start children"),
+    JOB_NOT_PERIODIC(Category.WRONG_STATE, "job {job} is not there, or not periodic"),
     GROUP_NOT_FOUND(Category.NOT_FOUND, "job {job} has no group {group} to scale"),
     SCALING_DURING_DEPLOYMENT(
             Category.WRONG_STATE, "deployment {deployment} of job {job} is {status}; scale when it is over"),
@@ -61,13 +62,32 @@ public enum RefusalCode {
     TAG_TOO_LONG(Category.INVALID_JOB, "a tag has at most {limit} characters, this one {length}"),
     TAG_IN_USE(Category.WRONG_STATE, "version {version} of job {job} has the tag {tag}; remove it first"),
     PARENT_NOT_EVALUATED(
-            Category.WRONG_STATE, "job {job} runs only through its children; evaluate one of them instead"),
+            Category.WRONG_STATE, "{kind} job {job} runs only through its children; evaluate one of them instead"),
     JOB_NEEDS_ROLLOUT(
             Category.INVALID_JOB,
             "Multiregion names {count} regions; a job of several regions is staged by a rollout, not"
                     + " submitted to one region"),
     JOB_NOT_FOUND(Category.NOT_FOUND, "job {job} does not exist"),
-    JOB_KIND_CHANGED(Category.INVALID_JOB, "{violation}"),
+    JOB_TYPE_CHANGED(
+            Category.INVALID_JOB,
+            "Type is {type}, but the existing job has {before}; the kind of an existing job"
+                    + " cannot change: purge job {job} first"),
+    JOB_BECAME_PERIODIC(
+            Category.INVALID_JOB,
+            "Periodic is set in only one of the old and new job; the kind of an existing job"
+                    + " cannot change: purge job {job} first"),
+    JOB_NO_LONGER_PERIODIC(
+            Category.INVALID_JOB,
+            "Periodic is set in only one of the old and new job; the kind of an existing job"
+                    + " cannot change: purge job {job} first"),
+    JOB_BECAME_PARAMETERIZED(
+            Category.INVALID_JOB,
+            "ParameterizedJob is set in only one of the old and new job; the kind of an existing job"
+                    + " cannot change: purge job {job} first"),
+    JOB_NO_LONGER_PARAMETERIZED(
+            Category.INVALID_JOB,
+            "ParameterizedJob is set in only one of the old and new job; the kind of an existing job"
+                    + " cannot change: purge job {job} first"),
     JOB_INDEX_CONFLICT(
             Category.INDEX_CONFLICT,
             "job {job} was read at check index {given}, and is now at {current}; read it again"),
@@ -124,6 +144,10 @@ public enum RefusalCode {
     ROLLOUT_STAGED_BEFORE(Category.WRONG_STATE, "rollout {rollout} was registered here before, and is {status}"),
     VERSION_TOO_LOW(Category.VERSION_TOO_LOW, "version {version} of job {job} is not above {highest}, which is here"),
     DEPLOYMENT_NOT_PROMOTED(Category.WRONG_STATE, "deployment {deployment} is not promoted: {reason}"),
+    /** Of the first such group; {@code others} is empty, or names the further ones. */
+    CANARIES_NOT_HEALTHY(
+            Category.WRONG_STATE,
+            "deployment {deployment} is not promoted: group {group} has {healthy}/{desired} healthy canaries{others}"),
     DEPLOYMENT_IN_OTHER_STATUS(Category.WRONG_STATE, "deployment {deployment} is {status}, not {expected}"),
     DEPLOYMENT_NOT_FOUND(Category.NOT_FOUND, "deployment {deployment} does not exist"),
     DEPLOYMENT_TERMINAL(Category.WRONG_STATE, "deployment {deployment} is {status} already"),

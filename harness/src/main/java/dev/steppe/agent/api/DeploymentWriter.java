@@ -32,7 +32,7 @@ public final class DeploymentWriter {
         ObjectNode groups = node.putObject("TaskGroups");
         row.groups().forEach(group -> group(groups.putObject(group.group()), group, row.modifyIndex()));
         node.put("Status", row.status().text());
-        node.put("StatusDescription", description(row));
+        node.put("StatusDescription", rows.ids().description(description(row)));
         node.put("EvalPriority", current == null ? 0 : current.spec().priority());
         node.put("CreateIndex", row.createIndex());
         node.put("ModifyIndex", row.modifyIndex());

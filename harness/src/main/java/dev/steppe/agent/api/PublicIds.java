@@ -2,6 +2,7 @@ package dev.steppe.agent.api;
 
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.refusal.IdFormat;
 import dev.steppe.model.time.Timeline;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A node keeps its own id if that has the form of a UUID. Any other gets one that is computed from its name; to find
  * the node again, the nodes have to be searched.
  */
-public final class PublicIds {
+public final class PublicIds implements IdFormat {
     private static final int TEXT_LENGTH = 36;
+    private static final String NAMED_ALLOCATION = "allocation ";
     private static final int ROUNDS = 4;
     private static final int KIND_SHIFT = 48;
     private static final long ALLOCATION = 0xA110;
@@ -53,16 +55,19 @@ public final class PublicIds {
     /** 128 bits: the binary form of an identifier. */
     record Bits(long high, long low) {}
 
+    @Override
     public String text(@Nullable AllocationId id) {
         return id == null ? "" : text(bits(id));
     }
 
     /** The text of an evaluation; empty for 0, which stands for none. */
+    @Override
     public String evaluationText(long id) {
         return id == 0 ? "" : text(ofNumber(EVALUATION, id));
     }
 
     /** The text of a deployment; empty for 0, which stands for none. */
+    @Override
     public String deploymentText(long id) {
         return id == 0 ? "" : text(ofNumber(DEPLOYMENT, id));
     }
@@ -73,12 +78,30 @@ public final class PublicIds {
     }
 
     /** The text of a node. */
+    @Override
     public String nodeText(String nodeId) {
         if (nodeId.isEmpty() || isUuid(nodeId)) {
             return nodeId;
         }
         long high = hash(nodeId, key);
         return text(new Bits(high, hash(nodeId, high)));
+    }
+
+    /**
+     * The stored description of a deployment as the API shows it. The description of a failure names an allocation by
+     * the engine's id, and is part of the replicated state, which does not know public ids.
+     */
+    public String description(String stored) {
+        for (int at = stored.indexOf(NAMED_ALLOCATION); at >= 0; at = stored.indexOf(NAMED_ALLOCATION, at + 1)) {
+            int start = at + NAMED_ALLOCATION.length();
+            int end = start + TEXT_LENGTH;
+            if (end <= stored.length() && isUuid(stored.substring(start, end))) {
+                return stored.substring(0, start)
+                        + text(AllocationId.parse(stored.substring(start, end)))
+                        + stored.substring(end);
+            }
+        }
+        return stored;
     }
 
     /** The id of simulated node {@code number} of this region. */

@@ -16,6 +16,7 @@ import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.RefusalCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -170,10 +171,14 @@ public final class ClientSession implements Agent, ClientListener {
         if (answer instanceof GatewayMessage.Variables variables) {
             return VariableItems.of(variables);
         }
+        if (!(answer instanceof GatewayMessage.Refused refused)) {
+            throw DriverFault.passing("no server has answered with the variables of the task");
+        }
+        // The message of this code has the engine's id of the allocation, which users do not know.
         throw DriverFault.passing(
-                answer instanceof GatewayMessage.Refused refused
-                        ? refused.sentence()
-                        : "no server has answered with the variables of the task");
+                refused.refusal().code() == RefusalCode.ALLOCATION_OF_OTHER_CLIENT
+                        ? "the servers give this allocation no variables: it has ended, or is not on this machine"
+                        : refused.sentence());
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.PlanWriter;
+import dev.steppe.agent.http.RefusalResponses.Operation;
 import dev.steppe.agent.http.Region.Done;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.JobReading;
@@ -22,6 +23,8 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -324,20 +327,19 @@ final class JobWrites {
         return 0;
     }
 
-    /** Refuses a submission that was made for another version, in the words that clients look for. */
+    /** A rollout ignores the check index of a submission; for a job of one region, apply compares it. */
     private static void checkIndex(Submitted submitted) {
         long wanted = submitted.checkIndex();
-        if (wanted < 0) {
+        if (wanted < 0 || submitted.job().multiregion() == null) {
             return;
         }
-        RegionState state = submitted.region().feed().state();
-        JobVersion now = new JobWriter(state.rows()).newest(submitted.job().key());
+        JobKey key = submitted.job().key();
+        JobVersion now = new JobWriter(submitted.region().feed().state().rows()).newest(key);
         long index = now == null ? 0 : now.indexes().jobModifyIndex();
         if (index != wanted) {
-            String reason = wanted == 0
-                    ? "job already exists"
-                    : now == null ? "job does not exist" : "job exists with conflicting job modify index: " + index;
-            throw new RequestRefused(ERROR, "Enforcing job modify index " + wanted + ": " + reason);
+            throw submitted
+                    .region()
+                    .refused(Refusal.of(RefusalCode.JOB_INDEX_CONFLICT, key, wanted, index), Operation.OTHER);
         }
     }
 
@@ -357,7 +359,7 @@ final class JobWrites {
         long index = Math.max(done.index(), 1);
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("EvalID", region.ids().evaluationText(evaluation));
-        node.put("EvalCreateIndex", evaluation == 0 ? 0 : evaluation >>> 16);
+        node.put("EvalCreateIndex", Evaluation.indexOf(evaluation));
         node.put("JobModifyIndex", row == null ? index : row.indexes().jobModifyIndex());
         node.put("Warnings", "");
         return node.put("Index", index);
@@ -465,7 +467,7 @@ final class JobWrites {
         JsonNode body = call.json();
         long version = body.path("JobVersion").asLong(-1);
         JsonNode prior = body.path("EnforcePriorVersion");
-        JobVersion current = existing(call);
+        JobVersion current = existing(call, Operation.REVERT);
         if (prior.isNumber() && prior.asLong() != current.version()) {
             throw new RequestRefused(
                     ERROR, "Current job has version " + current.version() + "; enforcing version " + prior.asLong());
@@ -477,10 +479,10 @@ final class JobWrites {
     }
 
     /** The current version of the job that the path names. */
-    static JobVersion existing(Call call) {
+    static JobVersion existing(Call call, Operation operation) {
         JobVersion row = call.region().feed().state().view().job(call.job());
         if (row == null) {
-            throw new RequestRefused(ERROR, NO_JOB);
+            throw call.region().refused(Refusal.of(RefusalCode.JOB_NOT_FOUND, call.job()), operation);
         }
         return row;
     }
@@ -494,7 +496,6 @@ final class JobWrites {
 
     private static CompletionStage<Written> stable(Call call) {
         JsonNode body = call.json();
-        existing(call);
         long version = body.path("JobVersion").asLong(-1);
         return propose(
                 call,
@@ -502,7 +503,6 @@ final class JobWrites {
     }
 
     private CompletionStage<Written> evaluate(Call call) {
-        existing(call);
         boolean isForced =
                 call.optionalJson().path("EvalOptions").path("ForceReschedule").asBoolean();
         return propose(call, new Command.EvaluateJob(call.job(), isForced));
@@ -510,7 +510,6 @@ final class JobWrites {
 
     private CompletionStage<Written> dispatch(Call call) {
         JsonNode body = call.optionalJson();
-        existing(call);
         TreeMap<String, String> meta = new TreeMap<>();
         body.path("Meta")
                 .properties()
@@ -553,7 +552,7 @@ final class JobWrites {
     }
 
     private CompletionStage<Written> launch(Call call) {
-        existing(call);
+        existing(call, Operation.OTHER);
         long launchMs = wallClock.getAsLong();
         JobKey child = new JobKey(call.job().namespace(), call.job().id() + "/periodic-" + launchMs / 1_000);
         return call.region()
@@ -571,7 +570,7 @@ final class JobWrites {
         JsonNode body = call.optionalJson();
         long version = body.path("Version").isNumber()
                 ? body.path("Version").asLong()
-                : existing(call).version();
+                : existing(call, Operation.TAG).version();
         return tagged(call, version, call.path("tag"));
     }
 
@@ -581,7 +580,10 @@ final class JobWrites {
                 return tagged(call, row.version(), "");
             }
         }
-        throw new RequestRefused(404, "job " + call.job().id() + " has no version with the tag " + call.path("tag"));
+        throw new RequestRefused(
+                ERROR,
+                "tag \"" + call.path("tag") + "\" not found on job \""
+                        + call.job().id() + "\"");
     }
 
     private static CompletionStage<Written> tagged(Call call, long version, String tag) {

@@ -1,6 +1,7 @@
 package dev.steppe.agent.http;
 
 import dev.steppe.agent.api.PublicIds;
+import dev.steppe.agent.http.RefusalResponses.Operation;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.gateway.GatewayMessage;
@@ -8,8 +9,7 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.rollout.Deployment;
-import dev.steppe.state.StateView;
+import dev.steppe.model.refusal.Refusal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -116,10 +116,21 @@ record Region(
         return feed.reached(index).thenApplyAsync(state -> new Attempt(index, failedKey, state), workers);
     }
 
+    /** The stage fails if the request is refused. */
     private CompletableFuture<Answer> answer(LongFunction<Ask> ask) {
         CompletableFuture<Answer> answered = new CompletableFuture<>();
         access.ask(ask, answered::complete);
-        return answered;
+        return answered.thenApply(answer -> {
+            if (answer instanceof GatewayMessage.Refused refused) {
+                throw refused(refused.refusal(), Operation.of(ask.apply(refused.requestId())));
+            }
+            return answer;
+        });
+    }
+
+    /** The response to a refusal, with the ids that users know. */
+    RequestRefused refused(Refusal refusal, Operation operation) {
+        return RefusalResponses.of(refusal, operation, ids());
     }
 
     private GatewayMessage.Accepted accepted(Answer answer) {
@@ -131,22 +142,18 @@ record Region(
 
     /** Sends a request whose answer is a {@code type}; the stage fails with {@link RequestRefused} otherwise. */
     <T extends Answer> CompletionStage<T> read(LongFunction<Ask> ask, Class<T> type) {
-        CompletableFuture<Answer> answered = new CompletableFuture<>();
-        access.ask(ask, answered::complete);
-        return answered.thenApplyAsync(
-                answer -> {
-                    if (!type.isInstance(answer)) {
-                        throw refusal(answer);
-                    }
-                    return type.cast(answer);
-                },
-                workers);
+        return answer(ask)
+                .thenApplyAsync(
+                        answer -> {
+                            if (!type.isInstance(answer)) {
+                                throw refusal(answer);
+                            }
+                            return type.cast(answer);
+                        },
+                        workers);
     }
 
     private RequestRefused refusal(Answer answer) {
-        if (answer instanceof GatewayMessage.Refused refused) {
-            return new RequestRefused(ERROR, withPublicIds(refused.sentence()));
-        }
         if (answer instanceof GatewayMessage.ConditionFailed failed) {
             return new RequestRefused(ERROR, failed.sentence());
         }
@@ -161,24 +168,5 @@ record Region(
 
     static RequestRefused noLeader() {
         return new RequestRefused(ERROR, "No cluster leader");
-    }
-
-    /** Sentences of the engine name deployments and evaluations by their numbers, which no user has seen. */
-    private String withPublicIds(String sentence) {
-        String[] words = sentence.split(" ", -1);
-        StateView view = feed.state().view();
-        for (int i = 1; i < words.length; i++) {
-            if (words[i - 1].equals("deployment") && isNumber(words[i])) {
-                Deployment row = view.deployment(Long.parseLong(words[i]));
-                words[i] = row == null ? words[i] : ids().deploymentText(row.id());
-            } else if (words[i - 1].equals("evaluation") && isNumber(words[i])) {
-                words[i] = ids().evaluationText(Long.parseLong(words[i]));
-            }
-        }
-        return String.join(" ", words);
-    }
-
-    private static boolean isNumber(String word) {
-        return !word.isEmpty() && word.length() < 19 && word.chars().allMatch(one -> one >= '0' && one <= '9');
     }
 }

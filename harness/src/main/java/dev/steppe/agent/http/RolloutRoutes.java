@@ -2,6 +2,7 @@ package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.PublicIds;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.Interpolation;
@@ -83,7 +84,7 @@ final class RolloutRoutes {
                     .addObject()
                     .put("Region", part.region())
                     .put("Status", part.status())
-                    .put("StatusDescription", part.description())
+                    .put("StatusDescription", new PublicIds(part.region()).description(part.description()))
                     .put("JobVersion", part.version())
                     .put("Healthy", part.healthyCount())
                     .put("Desired", part.desiredCount())

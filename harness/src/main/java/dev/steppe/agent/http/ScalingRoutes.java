@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.JobProgress;
 import dev.steppe.agent.api.JobWriter;
+import dev.steppe.agent.http.RefusalResponses.Operation;
 import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.Times;
@@ -16,6 +17,8 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
 import java.io.IOException;
 import java.util.List;
@@ -108,7 +111,7 @@ final class ScalingRoutes {
 
     private CompletionStage<Written> scale(Call call) {
         JsonNode body = call.json();
-        JobVersion job = JobWrites.existing(call);
+        JobVersion job = JobWrites.existing(call, Operation.SCALE);
         String group = body.path("Target").path("Group").asText();
         JsonNode count = body.path("Count");
         boolean isCounted = !count.isMissingNode() && !count.isNull();
@@ -123,7 +126,7 @@ final class ScalingRoutes {
             before = one.name().equals(group) ? one.count() : before;
         }
         if (before < 0 && !isCounted) {
-            throw new RequestRefused(BAD_REQUEST, "job " + job.key().id() + " has no group \"" + group + "\"");
+            throw call.region().refused(Refusal.of(RefusalCode.GROUP_NOT_FOUND, job.key(), group), Operation.SCALE);
         }
         ObjectNode event = event(body, isCounted, before);
         CompletionStage<Written> scaled = isCounted

@@ -149,6 +149,6 @@ final class JobRecordsTest {
         }
         Reply group =
                 client.send("PUT", "/v1/job/strict/scale", "{\"Target\": {\"Group\": \"no\"}, \"Message\": \"a\"}");
-        assertEquals("job strict has no group \"no\"", group.text());
+        assertEquals("task group \"no\" specified for scaling does not exist in job", group.text());
     }
 }
