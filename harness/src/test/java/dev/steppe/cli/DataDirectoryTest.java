@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +32,8 @@ final class DataDirectoryTest {
                 command.add(flag);
             }
         }
+        // Netty would warn on a machine that has only a loopback interface.
+        command.add("-Dio.netty.machineId=02:00:00:00:00:01");
         command.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp"));
         command.add(System.getProperty("java.class.path"));
         command.add(SteppeMain.class.getName());
@@ -49,9 +51,7 @@ final class DataDirectoryTest {
     void deletesTemporaryDirectoryWhenInterrupted() throws Exception {
         Process run = steppe(directory, "demo", "--speed", "1", "--servers", "1");
         try (BufferedReader out = run.inputReader(StandardCharsets.UTF_8)) {
-            while (run.isAlive() && !holds("sao-paulo-1/watermark")) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            Eventually.holds("the last region has opened", () -> !run.isAlive() || holds("sao-paulo-1/watermark"));
             run.toHandle().destroy(); // SIGTERM; the process itself would close the pipe as well.
             assertEquals(List.of(), out.lines().toList());
         } finally {

@@ -158,7 +158,9 @@ final class DemoCommandTest {
     @Test
     @Tag("campaign")
     void twoMayRunAtOnce() throws Exception {
-        Run run = demo("--max-parallel", "2", "--servers", "1");
+        // At this speed the first region runs for seconds, so the second overlaps it on a busy machine too.
+        Run run = steppe("demo", "--json", "--speed", "15", "--seed", "7", "--max-parallel", "2", "--servers", "1");
+        assertEquals(0, run.exitCode(), run.err());
         assertEquals("successful", run.rollout().get("outcome").asText());
         assertEquals(2, run.rollout().get("maxRunningSeen").asInt());
     }

@@ -9,19 +9,20 @@ import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.transport.tcp.PortReservations;
+import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -128,11 +129,10 @@ final class OperatorCommandsTest {
                         .asText();
             case "$JOB_WITH_CANARY" -> {
                 String healthy = "/deployment/TaskGroups/app/HealthyAllocs";
-                JsonNode web = ask("job", "status", "--json", "web").document();
-                while (!web.at("/deployment/Status").asText().equals("running")
-                        || web.at(healthy).asInt() == 0) {
-                    web = ask("job", "status", "--json", "web").document();
-                }
+                Eventually.value(
+                        () -> ask("job", "status", "--json", "web").document(),
+                        web -> web.at("/deployment/Status").asText().equals("running")
+                                && web.at(healthy).asInt() > 0);
                 yield "web";
             }
             case "$ALLOCATION" -> running("web").path("ID").asText();
@@ -142,25 +142,28 @@ final class OperatorCommandsTest {
     }
 
     /** An allocation of the job, as soon as one runs. */
-    private static JsonNode running(String job) throws IOException {
-        while (true) {
-            for (JsonNode row : ask("job", "status", "--json", job).document().path("allocations")) {
-                if (row.path("ClientStatus").asText().equals("running")
-                        && row.path("DesiredStatus").asText().equals("run")) {
-                    return row;
-                }
-            }
-        }
+    private static JsonNode running(String job) {
+        JsonNode rows = Eventually.value(
+                () -> ask("job", "status", "--json", job).document().path("allocations"),
+                found -> firstRunning(found).isPresent());
+        return firstRunning(rows).orElseThrow();
+    }
+
+    private static Optional<JsonNode> firstRunning(JsonNode allocations) {
+        return allocations
+                .valueStream()
+                .filter(row -> row.path("ClientStatus").asText().equals("running")
+                        && row.path("DesiredStatus").asText().equals("run"))
+                .findFirst();
     }
 
     @Test
     void readsTheLogOfATaskAndRunsCommandsBesideIt() throws Exception {
         assertEquals(0, ask("job", "run", file("hello.nomad.hcl").toString()).exitCode());
         String id = running("hello").path("ID").asText();
-        while (!ask("alloc", "logs", "-stderr", id).out().equals("oops\n")) {
-            // The task has not written it yet.
-        }
-        assertEquals("one\ntwo\nthree\n", ask("alloc", "logs", "-job", "hello").out());
+        Eventually.equal("oops\n", () -> ask("alloc", "logs", "-stderr", id).out());
+        Eventually.equal(
+                "one\ntwo\nthree\n", () -> ask("alloc", "logs", "-job", "hello").out());
         assertEquals(
                 "two\nthree\n",
                 ask("alloc", "logs", "-tail", "-n", "2", id.substring(0, 8)).out());
@@ -193,13 +196,12 @@ final class OperatorCommandsTest {
             System.setIn(standardInput);
         }
         assertEquals(0, ask("job", "stop", "hello").exitCode());
-        while (!ask("alloc", "status", "--json", id)
-                .document()
-                .at("/allocation/ClientStatus")
-                .asText()
-                .equals("complete")) {
-            // The task is being stopped.
-        }
+        Eventually.equal(
+                "complete",
+                () -> ask("alloc", "status", "--json", id)
+                        .document()
+                        .at("/allocation/ClientStatus")
+                        .asText());
         Run late = ask("alloc", "exec", "-i=false", id, "true");
         assertEquals(1, late.exitCode());
         assertTrue(late.err().contains("main"), late.err());
@@ -218,19 +220,18 @@ final class OperatorCommandsTest {
         assertEquals("blocked", east.path("Status").asText());
         assertEquals("failed", document.at("/deployments/1/deployment/Status").asText());
         assertEquals(0, ask("deployment", "unblock", east.path("ID").asText()).exitCode());
-        Run status = ask("rollout", "status", "-json", "-region=west", "regions");
-        while (!status.document().at("/regions/0/status").asText().equals("successful")) {
-            status = ask("rollout", "status", "-json", "-region=west", "regions");
-        }
+        Eventually.equal(
+                "successful",
+                () -> ask("rollout", "status", "-json", "-region=west", "regions")
+                        .document()
+                        .at("/regions/0/status")
+                        .asText());
         assertEquals(0, ask("job", "stop", "-global", "-purge", "regions").exitCode());
     }
 
     @Test
     void namesTheAgentThatDoesNotAnswer() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = PortReservations.reserve(1);
         String address = "http://127.0.0.1:" + port;
         assertEquals(
                 new Run(

@@ -1,8 +1,5 @@
 package dev.steppe.client;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import dev.steppe.agent.json.JobDocumentReader;
 import dev.steppe.agent.json.JobReading;
 import dev.steppe.base.OperatingFault;
@@ -14,13 +11,14 @@ import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.runtime.ManualClock;
+import dev.steppe.waiting.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** A client with real processes, whose clock moves only by hand. Closing it kills what it runs. */
@@ -81,6 +79,16 @@ final class ClientFixture implements AutoCloseable {
                 .join();
     }
 
+    /** Moves the clock step by step until a value is as wanted: a timer may be set after any number of steps. */
+    <T> T advanceUntil(long stepMs, Callable<T> probe, Predicate<? super T> isWanted) {
+        return Eventually.value(
+                () -> {
+                    advanceMs(stepMs);
+                    return probe.call();
+                },
+                isWanted);
+    }
+
     /** A job as people write it. */
     static Job job(String json) {
         JobReading reading = JobDocumentReader.read(json.getBytes(StandardCharsets.UTF_8));
@@ -134,14 +142,8 @@ final class ClientFixture implements AutoCloseable {
     }
 
     /** Waits until a task has written this and nothing else. */
-    void awaitOutput(AllocationId id, String task, String expected) throws Exception {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!output(id, task).equals(expected)) {
-            if (System.nanoTime() > endNs) {
-                assertEquals(expected, output(id, task));
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
+    void awaitOutput(AllocationId id, String task, String expected) {
+        Eventually.equal(expected, () -> output(id, task));
     }
 
     /** When the first check of an allocation answered last; 0 = never. */
@@ -150,21 +152,13 @@ final class ClientFixture implements AutoCloseable {
     }
 
     /** Waits until the first check has answered after a moment. */
-    void awaitCheckAfter(AllocationId id, long momentMs) throws Exception {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (checkedMs(id) <= momentMs) {
-            assertTrue(System.nanoTime() < endNs, "no check answers");
-            LockSupport.parkNanos(1_000_000);
-        }
+    void awaitCheckAfter(AllocationId id, long momentMs) {
+        Eventually.value(() -> checkedMs(id), timeMs -> timeMs > momentMs);
     }
 
     /** Waits until nothing is left of a forgotten allocation. */
     void awaitDeletion(AllocationId id) {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (Files.exists(directory(id))) {
-            assertTrue(System.nanoTime() < endNs, "its files are still there");
-            LockSupport.parkNanos(1_000_000);
-        }
+        Eventually.holds(directory(id) + " is deleted", () -> !Files.exists(directory(id)));
     }
 
     /** What a task has written so far. */
@@ -179,12 +173,10 @@ final class ClientFixture implements AutoCloseable {
             client.stop(id, "the test ends");
         }
         for (AllocationId id : assigned.keySet()) {
-            advanceMs(60_000);
-            try {
-                await(id, update -> update.status().isTerminal());
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
+            advanceUntil(
+                    60_000,
+                    () -> await(id, update -> true),
+                    update -> update.status().isTerminal());
         }
         client.close();
     }

@@ -2,7 +2,6 @@ package dev.steppe.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -19,8 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,12 +125,10 @@ final class ClientRuntimeTest {
     }
 
     private static void awaitDrivers(ClientFixture fixture, boolean hasDocker) {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (fixture.client().node().equipment().drivers().containsKey("docker") != hasDocker) {
-            assertTrue(System.nanoTime() < endNs, "the driver is still as it was");
-            fixture.advanceMs(ClientRuntime.LOOK_MS);
-            LockSupport.parkNanos(1_000_000);
-        }
+        fixture.advanceUntil(
+                ClientRuntime.LOOK_MS,
+                () -> fixture.client().node().equipment().drivers(),
+                drivers -> drivers.containsKey("docker") == hasDocker);
     }
 
     @Test

@@ -9,8 +9,7 @@ import dev.steppe.client.driver.ExecSession;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.steppe.transport.tcp.PortReservations;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -51,10 +50,7 @@ final class ContainerClientTest {
     @Tag("campaign")
     void aContainerServesOnItsPortAndOutlivesItsClient() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
-        int free;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = socket.getLocalPort();
-        }
+        int free = PortReservations.reserve(1);
         Held port = new Held(List.of(new Held.Port("http", free, 8080, "127.0.0.1", false)), List.of(), List.of(), 0);
         var job = job("""
                 {
@@ -87,10 +83,11 @@ final class ContainerClientTest {
             fixture.await(id, ClientStatus.RUNNING);
             fixture.awaitOutput(id, "main", "8080\n");
             fixture.restart(() -> {});
-            AllocationUpdate update = fixture.await(
-                    id,
-                    found -> found.status() == ClientStatus.RUNNING
-                            && found.checks().get(0).timeMs() > 0);
+            // The first check may come before the server listens.
+            AllocationUpdate update = fixture.advanceUntil(
+                    1_000,
+                    () -> fixture.await(id, ClientStatus.RUNNING),
+                    found -> found.checks().get(0).passes());
             assertEquals(0, update.tasks().get("main").restarts());
             assertEquals(
                     "HTTP GET http://127.0.0.1:" + free + "/page: 200",

@@ -1,17 +1,16 @@
 package dev.steppe.client;
 
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.waiting.Eventually;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.opentest4j.AssertionFailedError;
 
 /** Keeps the latest report of each allocation, and lets a test wait for the one that it expects. */
 final class ReportLog implements ClientListener {
-    private static final long WAIT_MAX_S = 20;
 
     private final Map<AllocationId, AllocationUpdate> latest = new HashMap<>();
 
@@ -30,7 +29,6 @@ final class ReportLog implements ClientListener {
     @Override
     public synchronized void changed(AllocationUpdate update) {
         latest.put(update.id(), update);
-        notifyAll();
     }
 
     /** Forgets what an earlier client has reported. */
@@ -38,16 +36,13 @@ final class ReportLog implements ClientListener {
         latest.clear();
     }
 
-    synchronized AllocationUpdate await(AllocationId id, Predicate<AllocationUpdate> expected)
-            throws InterruptedException {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_MAX_S);
-        while (!latest.containsKey(id) || !expected.test(latest.get(id))) {
-            long leftMs = TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime());
-            if (leftMs <= 0) {
-                throw new AssertionFailedError("the latest report is " + latest.get(id));
-            }
-            wait(leftMs);
-        }
-        return latest.get(id);
+    AllocationUpdate await(AllocationId id, Predicate<AllocationUpdate> expected) {
+        return Eventually.value(
+                        () -> latest(id), update -> update.filter(expected).isPresent())
+                .orElseThrow();
+    }
+
+    private synchronized Optional<AllocationUpdate> latest(AllocationId id) {
+        return Optional.ofNullable(latest.get(id));
     }
 }

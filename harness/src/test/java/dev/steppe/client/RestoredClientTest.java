@@ -21,16 +21,15 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a client finds after another one that was killed, or whose files were damaged. */
 final class RestoredClientTest {
-    private static final String SCRIPT = "echo run; trap 'exit 0' TERM; while :; do sleep 0.05; done";
+    private static final String SCRIPT = "trap 'exit 0' TERM; echo run; while :; do sleep 0.05; done";
 
     @TempDir
     private Path directory;
@@ -85,6 +84,7 @@ final class RestoredClientTest {
         try (ClientFixture fixture = new ClientFixture(directory)) {
             AllocationId id = new AllocationId(1, 1);
             fixture.await(id, ClientStatus.RUNNING);
+            fixture.awaitOutput(id, "main", "run\n");
             fixture.client().stop(id, "");
             AllocationUpdate ended = fixture.await(id, ClientStatus.COMPLETE);
             assertEquals(
@@ -127,16 +127,14 @@ final class RestoredClientTest {
             fixture.restart(() -> write(file, "unreadable"));
             fixture.advanceMs(10_000);
             write(file, identity);
-            long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            while (fixture.client()
-                    .stats(id)
-                    .toCompletableFuture()
-                    .handle((found, fault) -> fault != null)
-                    .get()) {
-                assertTrue(System.nanoTime() < endNs, "the task is not found");
-                fixture.advanceMs(10_000);
-                LockSupport.parkNanos(1_000_000);
-            }
+            fixture.advanceUntil(
+                    10_000,
+                    () -> fixture.client()
+                            .stats(id)
+                            .toCompletableFuture()
+                            .handle((found, fault) -> Optional.ofNullable(fault))
+                            .get(),
+                    Optional::isEmpty);
             assertEquals(
                     0,
                     fixture.await(id, ClientStatus.RUNNING).tasks().get("main").restarts());

@@ -15,7 +15,6 @@ import dev.steppe.model.placement.Held;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,16 +43,25 @@ final class TaskLifecycleTest {
         return "trap 'echo -" + name + " >> " + file + "; exit 0' TERM; echo " + name + " >> " + file + "; " + rest;
     }
 
+    private static String awaiting(String name) {
+        return "until grep -qsx " + name + " \"$NOMAD_ALLOC_DIR/data/order\"; do sleep 0.02; done; ";
+    }
+
     @Test
     void hooksRunAroundTheMainTasks() throws Exception {
-        String main = "until grep -q after " + "\"$NOMAD_ALLOC_DIR/data/order\"; do sleep 0.02; done; exit 0";
+        // A task counts as started before its shell has written, so a shell waits for those that were started before
+        // it.
+        String main = awaiting("after") + "exit 0";
+        String before = awaiting("side") + noted("before", "exit 0");
+        String isMainStarted = "test -e " + directory + "/drivers/raw_exec/*.main.1.pid || exit 1; ";
+        String after = isMainStarted + awaiting("main") + noted("after", "exit 0");
         try (ClientFixture fixture = new ClientFixture(directory)) {
             AllocationId id = fixture.run(
                     job(
                             "batch",
                             script("main", noted("main", main), ""),
-                            script("before", noted("before", "exit 0"), ", 'Lifecycle': {'Hook': 'prestart'}"),
-                            script("after", noted("after", "exit 0"), ", 'Lifecycle': {'Hook': 'poststart'}"),
+                            script("before", before, ", 'Lifecycle': {'Hook': 'prestart'}"),
+                            script("after", after, ", 'Lifecycle': {'Hook': 'poststart'}"),
                             script("last", noted("last", "exit 0"), ", 'Lifecycle': {'Hook': 'poststop'}"),
                             script(
                                     "side",
@@ -63,8 +71,7 @@ final class TaskLifecycleTest {
                     Held.NONE);
             fixture.await(id, ClientStatus.COMPLETE);
             List<String> order = Files.readAllLines(fixture.directory(id).resolve("alloc/data/order"));
-            assertEquals(new TreeSet<>(List.of("before", "side")), new TreeSet<>(order.subList(0, 2)));
-            assertEquals(List.of("main", "after", "-side", "last"), order.subList(2, order.size()));
+            assertEquals(List.of("side", "before", "main", "after", "-side", "last"), order);
         }
     }
 

@@ -6,11 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.waiting.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,13 +39,8 @@ final class TaskLogTest {
                     .toCompletableFuture()
                     .get();
             long wholeBytes = 4_088_895; // all numbers, each with a line feed
-            long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            while (log.endOffset() < wholeBytes || blocksBytes(log.file()) > 2 << 20) {
-                assertTrue(
-                        System.nanoTime() < endNs, log.endOffset() + " bytes, " + blocksBytes(log.file()) + " on disk");
-                fixture.advanceMs(10_000);
-                LockSupport.parkNanos(5_000_000);
-            }
+            Eventually.equal(wholeBytes, log::endOffset);
+            fixture.advanceUntil(10_000, () -> blocksBytes(log.file()), usedBytes -> usedBytes <= 2 << 20);
             assertEquals(wholeBytes, Files.size(log.file()), "every byte keeps its position");
             String kept = new String(log.read(log.startOffset(), 2 << 20), StandardCharsets.UTF_8);
             int first = Integer.parseInt(kept.substring(0, kept.indexOf('\n')));

@@ -1,16 +1,15 @@
 package dev.steppe.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,12 +56,8 @@ final class TemplateUpdateTest {
         return fixture.directory(id).resolve("main").resolve("local").resolve(name);
     }
 
-    private static void awaitText(Path file, String text) throws Exception {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!Files.exists(file) || !Files.readString(file).equals(text)) {
-            assertTrue(System.nanoTime() < endNs, () -> file + " has another text");
-            LockSupport.parkNanos(1_000_000);
-        }
+    private static void awaitText(Path file, String text) {
+        Eventually.equal(text, () -> Files.exists(file) ? Files.readString(file) : "no file");
     }
 
     @Test
@@ -72,8 +67,10 @@ final class TemplateUpdateTest {
         change(id, "one");
         change(id, "two");
         fixture.awaitOutput(id, "main", "one\ntwo\n");
-        AllocationUpdate update = fixture.await(id, ClientStatus.RUNNING);
-        assertEquals(1, update.tasks().get("main").restarts());
+        fixture.await(
+                id,
+                update -> update.status() == ClientStatus.RUNNING
+                        && update.tasks().get("main").restarts() == 1);
     }
 
     @Test
@@ -124,9 +121,6 @@ final class TemplateUpdateTest {
         fixture.restart(() -> {});
         fixture.await(id, ClientStatus.RUNNING);
         change(id, "two");
-        while (!fixture.output(id, "main").equals("W=one\nW=two\n")) {
-            fixture.advanceMs(TimeUnit.HOURS.toMillis(1));
-            LockSupport.parkNanos(1_000_000);
-        }
+        fixture.advanceUntil(TimeUnit.HOURS.toMillis(1), () -> fixture.output(id, "main"), "W=one\nW=two\n"::equals);
     }
 }

@@ -17,9 +17,11 @@ import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerConfig;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -72,10 +74,8 @@ final class FoundServersTest {
     }
 
     private static RegionServer leader(Federation region) {
-        while (region.leader(REGION).isEmpty()) {
-            LockSupport.parkNanos(POLL_NS);
-        }
-        return region.leader(REGION).get();
+        return Eventually.value(() -> region.leader(REGION), Optional::isPresent)
+                .orElseThrow();
     }
 
     private Answer register(GatewayClient client) {

@@ -26,6 +26,7 @@ import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerConfig;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.state.StateView;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,8 +36,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +45,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Three servers of one region over TCP, whose leader is closed under load three times. */
 final class RegionFailoverTest {
     private static final String REGION = "eu";
-    private static final long PATIENCE_S = 120;
     private static final int IN_FLIGHT = 300;
 
     private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
@@ -116,8 +114,8 @@ final class RegionFailoverTest {
 
     /** Closes the leader with requests in every stage and checks that each is answered once. Returns its member id. */
     private int closeLeaderUnderLoad(Federation region, int round, List<String> accepted) {
-        await(() -> leader(region).isPresent(), "a leader");
-        RegionServer leader = leader(region).orElseThrow();
+        RegionServer leader =
+                Eventually.value(() -> leader(region), Optional::isPresent).orElseThrow();
         Map<Long, String> names = new TreeMap<>();
         Map<Long, List<Answer>> answers = new ConcurrentHashMap<>();
         for (int i = 0; i < IN_FLIGHT; i++) {
@@ -198,11 +196,9 @@ final class RegionFailoverTest {
     }
 
     private void await(BooleanSupplier condition, String what) {
-        long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
-        while (!condition.getAsBoolean()) {
+        Eventually.holds(what, () -> {
             assertEquals(List.of(), halts.halts());
-            assertTrue(System.nanoTime() < untilNs, "waited in vain for " + what);
-            LockSupport.parkNanos(1_000_000);
-        }
+            return condition.getAsBoolean();
+        });
     }
 }

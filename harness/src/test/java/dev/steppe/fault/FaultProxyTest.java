@@ -8,6 +8,7 @@ import dev.steppe.fault.FaultProxy.End;
 import dev.steppe.fault.FaultProxy.Impairment;
 import dev.steppe.fault.FaultProxy.Impairments;
 import dev.steppe.runtime.ManualClock;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -116,9 +117,7 @@ class FaultProxyTest {
             assertArrayEquals(bytes(100), in.readNBytes(100));
             proxy.impose(new Impairments(Impairment.endAfter(0, End.BLACK_HOLE), Impairment.NONE));
             one.getOutputStream().write(bytes(25));
-            while (proxy.swallowedBytes() < 25) {
-                Thread.onSpinWait();
-            }
+            Eventually.value(proxy::swallowedBytes, bytes -> bytes >= 25);
             other.getOutputStream().write(5);
             assertEquals(5, one.getInputStream().read(), "the other direction is free");
             proxy.impose(new Impairments(new Impairment(0, 0, 10, -1, End.CLOSE), Impairment.NONE));
@@ -152,9 +151,7 @@ class FaultProxyTest {
         try (Socket one = dial();
                 Socket other = server.accept()) {
             one.getOutputStream().write(sent);
-            while (proxy.heldBytes() < sent.length) {
-                Thread.onSpinWait();
-            }
+            Eventually.value(proxy::heldBytes, bytes -> bytes >= sent.length);
             other.setSoTimeout(50);
             InputStream in = other.getInputStream();
             assertThrows(SocketTimeoutException.class, in::read, "no time has passed for the proxy");

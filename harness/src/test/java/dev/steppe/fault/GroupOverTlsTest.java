@@ -10,6 +10,7 @@ import dev.steppe.fault.FaultProxy.Impairments;
 import dev.steppe.fault.ProxiedGroup.Server;
 import dev.steppe.fault.ProxiedGroup.Setting;
 import dev.steppe.raft.api.MembershipChange;
+import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.transport.tls.TlsConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,7 +172,14 @@ class GroupOverTlsTest {
     @Test
     @Tag("extended")
     void transfersLeadershipRepeatedlyUnderLoad() throws Exception {
-        try (ProxiedGroup group = new ProxiedGroup(setting(3), 3)) {
+        // With long election timeouts, only the transfers begin terms, also on a busy machine.
+        Setting calm = new Setting(
+                directory,
+                3,
+                new RaftConfig.Timing(100, 8_000, 12_000),
+                setting(3).tcp(),
+                present);
+        try (ProxiedGroup group = new ProxiedGroup(calm, 3)) {
             for (int turn = 0; turn < 9; turn++) {
                 group.commit(200);
                 group.transferTo(1 + turn % 3);

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -61,11 +62,16 @@ final class DevAgentTest {
 
     /** Submits a service and waits until its deployment is successful. */
     private static JsonNode deployed(String body) throws IOException, InterruptedException {
-        JsonNode written = client.write("/v1/jobs", body);
+        String id = deploymentOf(client.write("/v1/jobs", body));
+        return client.await("/v1/deployment/" + id, row -> isStatus(row, "successful"));
+    }
+
+    /** The deployment that a write leads to. The write is answered first; its evaluation is planned later. */
+    private static String deploymentOf(JsonNode written) throws IOException, InterruptedException {
         String evaluation = "/v1/evaluation/" + written.path("EvalID").asText();
-        JsonNode planned = client.await(evaluation, row -> isStatus(row, "complete"));
-        return client.await(
-                "/v1/deployment/" + planned.path("DeploymentID").asText(), row -> isStatus(row, "successful"));
+        return client.await(evaluation, row -> isStatus(row, "complete"))
+                .path("DeploymentID")
+                .asText();
     }
 
     @Test
@@ -85,14 +91,12 @@ final class DevAgentTest {
     @Test
     void followsAFailedDeploymentToItsRollback() throws Exception {
         deployed(ApiJobs.service("failing", 1, 1));
-        client.write("/v1/jobs", ApiJobs.service("failing", 1, 2));
-        String id = client.read("/v1/job/failing/deployment").path("ID").asText();
+        // A canary that nobody promotes keeps the deployment running until it is failed.
+        String canary = ApiJobs.service("failing", 1, 2).replace("\"Canary\": null", "\"Canary\": 1");
+        String id = deploymentOf(client.write("/v1/jobs", canary));
         JsonNode failed = client.write("/v1/deployment/fail/" + id, "");
         assertEquals(0, failed.path("RevertedJobVersion").asInt());
-        String evaluation = "/v1/evaluation/" + failed.path("EvalID").asText();
-        JsonNode planned = client.await(evaluation, row -> isStatus(row, "complete"));
-        JsonNode rollback =
-                client.read("/v1/deployment/" + planned.path("DeploymentID").asText());
+        JsonNode rollback = client.read("/v1/deployment/" + deploymentOf(failed));
         assertEquals(2, rollback.path("JobVersion").asInt(), rollback.toString());
     }
 
@@ -319,6 +323,7 @@ final class DevAgentTest {
 
         JsonNode next = client.write("/v1/jobs", ApiJobs.service("world", 0, 2, regions.formatted("unhealthy")));
         assertNotEquals("", next.path("EvalID").asText(), "the first region starts with the submission");
+        west.await("/v1/job/world/deployment", row -> isStatus(row, "failed"));
         JsonNode blocked = client.await("/v1/job/world/deployment", row -> isStatus(row, "blocked"));
         String unblock = "/v1/deployment/unblock/" + blocked.path("ID").asText();
         assertEquals(500, west.send("PUT", unblock, "").status(), "the deployment is not of this region");
@@ -417,14 +422,15 @@ final class DevAgentTest {
             assertEquals("{}", line(lines));
             assertTrue(line(lines).startsWith("{\"Index\":" + index + ",\"Events\":[{\"Topic\":\"Job\""));
             client.write("/v1/jobs", ApiJobs.service("told", 1, 2));
-            assertTrue(line(lines).contains("\"Version\":1"));
+            Eventually.value(() -> line(lines), event -> event.contains("\"Version\":1"));
         }
     }
 
     private static String line(InputStream lines) throws IOException {
         StringBuilder line = new StringBuilder();
-        for (int one = lines.read(); one != '\n'; one = lines.read()) {
-            line.append((char) one);
+        for (int next = lines.read(); next != '\n'; next = lines.read()) {
+            assertNotEquals(-1, next, "the stream has ended");
+            line.append((char) next);
         }
         return line.toString();
     }

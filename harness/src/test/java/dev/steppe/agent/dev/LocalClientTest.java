@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.waiting.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -87,11 +88,7 @@ final class LocalClientTest {
     }
 
     private static String awaitOutput(ApiClient client, String id, String end) throws Exception {
-        String output = "";
-        while (!output.endsWith(end)) {
-            output = output(client, id);
-        }
-        return output;
+        return Eventually.value(() -> output(client, id), output -> output.endsWith(end));
     }
 
     private static String output(ApiClient client, String id) throws Exception {

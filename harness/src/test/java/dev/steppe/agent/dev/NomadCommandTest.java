@@ -264,6 +264,10 @@ final class NomadCommandTest {
     }
 
     private String found(String word, String job, ApiClient client) throws IOException, InterruptedException {
+        // A command with -detach returns before its evaluation is planned.
+        client.await(
+                "/v1/job/" + job + "/evaluations",
+                rows -> !rows.findValuesAsText("Status").contains("pending"));
         JsonNode allocations = client.read("/v1/job/" + job + "/allocations");
         return switch (word) {
             case "$DEPLOYMENT" ->

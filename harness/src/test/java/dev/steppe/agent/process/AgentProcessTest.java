@@ -1,11 +1,14 @@
 package dev.steppe.agent.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,22 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class AgentProcessTest {
     private static final int TASKS = 4;
-    /** Tests in other JVMs draw free ports on 127.0.0.1, and those of an agent are free while it is killed. */
-    private static final String HOST = ownLoopbackAddress();
-    /** Each server has two ports from here on. */
-    private static final int FIRST_PORT = 9_000;
-
-    private static final int HTTP_PORT = 9_100;
+    private static final String HOST = LoopbackPorts.HOST;
 
     @TempDir
     private Path directory;
 
     private final List<RunningAgent> agents = new ArrayList<>();
-
-    private static String ownLoopbackAddress() {
-        long pid = ProcessHandle.current().pid();
-        return "127.255." + (pid / 250 % 250) + "." + (1 + pid % 250);
-    }
 
     /** Tasks outlive their clients, so they are ended by the process ids that they have left. */
     @AfterEach
@@ -89,8 +82,10 @@ final class AgentProcessTest {
     @Tag("campaign")
     void tasksAndDeploymentSurviveTheLossOfTheLeaderAndOfAClient() throws Exception {
         assertEquals(Map.of(), processes());
+        int first = LocalAgents.firstOf(6);
+        List<Integer> http = LoopbackPorts.draw(5);
         List<String> addresses = Stream.of(0, 2, 4)
-                .map(offset -> "\"" + HOST + ":" + (FIRST_PORT + offset) + "\"")
+                .map(offset -> "\"" + HOST + ":" + (first + offset) + "\"")
                 .toList();
         String members = "members = { \"1\" = %s, \"2\" = %s, \"3\" = %s }".formatted(addresses.toArray());
         List<RunningAgent> servers = new ArrayList<>();
@@ -98,7 +93,7 @@ final class AgentProcessTest {
             servers.add(start(file(
                     "server-" + id,
                     "ports { http = %d }\nserver {\n  enabled = true\n  id = %d\n  bootstrap_expect = 3\n  %s\n}\n"
-                            .formatted(HTTP_PORT + id, id, members))));
+                            .formatted(http.get(id - 1), id, members))));
         }
         List<Path> clientFiles = new ArrayList<>();
         List<RunningAgent> clients = new ArrayList<>();
@@ -113,14 +108,14 @@ final class AgentProcessTest {
                     }
                     plugin "raw_exec" { config { enabled = true } }
                     """.formatted(
-                            HTTP_PORT + 3 + number, addresses, 19_000 + 1_000 * number, 19_999 + 1_000 * number)));
+                            http.get(2 + number), addresses, 19_000 + 1_000 * number, 19_999 + 1_000 * number)));
             clients.add(start(clientFiles.get(number - 1)));
         }
         for (RunningAgent agent : agents) {
             agent.ready();
         }
-        servers.get(1).api().write("/v1/jobs", job());
-        int leader = leader(servers.get(0).api());
+        servers.get(1).api().writeRepeatable("/v1/jobs", job());
+        int leader = leader(servers.get(0).api(), first);
         ApiClient other = servers.get((leader + 1) % 3).api();
         other.await(
                 "/v1/job/web/allocations",
@@ -133,12 +128,13 @@ final class AgentProcessTest {
                 "/v1/job/web/deployment", one -> !one.path("Status").asText().equals("running"));
         assertEquals("successful", deployment.path("Status").asText(), deployment.toString());
 
-        assertEquals(nodes, other.read("/v1/nodes").findValuesAsText("ID"));
-        Map<String, Long> processes = processes();
+        assertEquals(nodes, other.await("/v1/nodes").findValuesAsText("ID"));
+        // A task is running, and soon healthy, before its shell has written anything.
+        Map<String, Long> processes = Eventually.value(this::processes, started -> started.size() >= TASKS);
         assertEquals(TASKS, processes.size(), "no task was replaced or started twice");
         for (Map.Entry<String, Long> one : processes.entrySet()) {
             assertTrue(ProcessHandle.of(one.getValue()).isPresent(), "the task goes on");
-            assertEquals("up\n", output(other, one.getKey()), "any server passes logs on");
+            Eventually.passes(() -> assertEquals("up\n", output(other, one.getKey()), "any server passes logs on"));
         }
         again.stop();
         assertTrue(processes.values().stream()
@@ -147,14 +143,17 @@ final class AgentProcessTest {
     }
 
     /** The position of the leader among the servers. */
-    private static int leader(ApiClient server) throws Exception {
-        String address = server.read("/v1/status/leader").asText();
-        return (Integer.parseInt(address.substring(address.indexOf(':') + 1)) - FIRST_PORT) / 2;
+    private static int leader(ApiClient server, int first) throws Exception {
+        String address = server.await(
+                        "/v1/status/leader", leader -> !leader.asText().isEmpty())
+                .asText();
+        return (Integer.parseInt(address.substring(address.indexOf(':') + 1)) - first) / 2;
     }
 
     private static String output(ApiClient server, String allocation) throws Exception {
         ApiClient.Reply reply = server.get("/v1/client/fs/logs/" + allocation + "?task=main&type=stdout");
         assertEquals(200, reply.status(), reply.text());
+        assertNotEquals("", reply.text());
         return new String(new ObjectMapper().readTree(reply.text()).path("Data").binaryValue(), StandardCharsets.UTF_8);
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.log.AgentLog;
+import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -48,13 +49,12 @@ final class ConnectionLimitTest {
                 }
                 assertEquals("HTTP/1.1 200 OK", status(one), "open connections go on");
             }
-            while (true) { // The agent notices the end of a connection a little later.
+            // The agent notices the end of a connection a little later.
+            Eventually.equal("HTTP/1.1 200 OK", () -> {
                 try (Socket next = connect(address)) {
-                    if (status(next).equals("HTTP/1.1 200 OK")) {
-                        break;
-                    }
+                    return status(next);
                 }
-            }
+            });
         } finally {
             end.run();
         }

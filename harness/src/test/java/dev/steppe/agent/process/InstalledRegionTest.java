@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -93,7 +94,9 @@ final class InstalledRegionTest {
         if (Files.exists(processes)) {
             try (Stream<Path> files = Files.list(processes)) {
                 for (Path file : files.toList()) {
-                    ProcessHandle.of(pid(file)).ifPresent(ProcessHandle::destroyForcibly);
+                    if (Files.size(file) > 0) {
+                        ProcessHandle.of(pid(file)).ifPresent(ProcessHandle::destroyForcibly);
+                    }
                 }
             }
         }
@@ -172,17 +175,20 @@ final class InstalledRegionTest {
         int client = begun.path("NodeName").asText().equals("client-1") ? 1 : 2;
         agents.get(2 + client).kill();
         Path process = processes.resolve(begun.path("ID").asText());
+        Eventually.holds(
+                "the task has written its process id", () -> process.toFile().length() > 0);
         assertTrue(ProcessHandle.of(pid(process)).isPresent(), "the task goes on without its client");
 
         startClient(client, first, ports).ready();
-        String deployment = api.read("/v1/job/shop/deployment").path("ID").asText();
+        String deployment = api.await("/v1/job/shop/deployment").path("ID").asText();
         String end = done("deployment status -monitor " + deployment);
         assertTrue(end.contains(" = successful"), end);
         assertTrue(ProcessHandle.of(pid(process)).isPresent(), "the task goes on with its next client");
         checkTasks();
 
         done("job stop -purge shop");
-        assertTrue(ProcessHandle.of(pid(process)).isEmpty(), "the task has ended");
+        Eventually.holds(
+                "the task has ended", () -> ProcessHandle.of(pid(process)).isEmpty());
         assertEquals(1, nomad("job status shop"));
         servers.get((leader + 1) % 3).stop();
     }
@@ -197,7 +203,8 @@ final class InstalledRegionTest {
                 runningCount++;
                 assertEquals("running", row.path("ClientStatus").asText(), row.toString());
                 assertEquals(0, row.at("/TaskStates/main/Restarts").asInt(), row.toString());
-                assertEquals("up 2\n", done("alloc logs " + row.path("ID").asText()));
+                Eventually.equal(
+                        "up 2\n", () -> done("alloc logs " + row.path("ID").asText()));
             }
         }
         assertEquals(COUNT, runningCount, rows.toString());
@@ -222,7 +229,8 @@ final class InstalledRegionTest {
 
     /** The position of the leader among the servers. */
     private int leader(int first) throws IOException, InterruptedException {
-        String place = api.read("/v1/status/leader").asText();
+        String place = api.await("/v1/status/leader", leader -> !leader.asText().isEmpty())
+                .asText();
         return (Integer.parseInt(place.substring(place.indexOf(':') + 1)) - first) / 2;
     }
 

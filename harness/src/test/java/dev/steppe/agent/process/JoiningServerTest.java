@@ -8,7 +8,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A region that begins with one server and grows to three while it runs. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class JoiningServerTest {
-    private static final long POLL_NS = 2_000_000;
 
     @TempDir
     private Path directory;
@@ -53,17 +51,13 @@ final class JoiningServerTest {
                 add(one, id, "127.0.0.1:" + (first + 2 * (id - 1)));
             }
             ApiClient other = LocalAgents.ready(last);
-            assertEquals(
-                    3,
-                    other.read("/v1/operator/raft/configuration")
-                            .path("Servers")
-                            .size());
+            other.await(
+                    "/v1/operator/raft/configuration",
+                    found -> found.path("Servers").size() == 3);
             agents.end(one);
-            while (other.get("/v1/status/leader").text().length() < 5
-                    || other.get("/v1/var/kept").status() != 200) {
-                LockSupport.parkNanos(POLL_NS);
-            }
-            assertEquals("value", other.read("/v1/var/kept").at("/Items/name").asText());
+            String gone = "127.0.0.1:" + first;
+            other.await("/v1/status/leader", leader -> !List.of("", gone).contains(leader.asText()));
+            assertEquals("value", other.await("/v1/var/kept").at("/Items/name").asText());
             assertEquals(List.of(), agents.halts());
         }
     }

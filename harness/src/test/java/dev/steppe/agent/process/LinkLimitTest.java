@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.log.AgentLog;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,9 +43,7 @@ final class LinkLimitTest {
             AgentProcess first = agents.start("first", client);
             LocalAgents.ready(first);
             AgentProcess second = agents.start("second", client);
-            while (refusalsIn(log).isEmpty()) {
-                Thread.onSpinWait();
-            }
+            Eventually.value(() -> log, lines -> !refusalsIn(lines).isEmpty());
             assertFalse(second.isReady());
             assertEquals(List.of("first"), api.read("/v1/nodes").findValuesAsText("Name"));
             agents.end(first);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -90,6 +91,9 @@ final class NomadOperationsTest {
                     0,
                     "operator raft transfer-leadership -peer-id "
                             + peers.at("/1/ID").asText());
+            api.await(
+                    "/v1/operator/autopilot/health",
+                    health -> health.path("Healthy").asBoolean());
             nomad(0, "operator autopilot health");
             nomad(0, "operator autopilot get-config");
             nomad(0, "operator autopilot set-config -cleanup-dead-servers=false");
@@ -141,12 +145,13 @@ final class NomadOperationsTest {
     private void followsTheLog(List<String> words) throws IOException {
         Process process = start(words).redirectErrorStream(true).start();
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-            while (!lines.ready()) {
-                System.getLogger("dev.steppe").log(System.Logger.Level.DEBUG, MARK);
-                Thread.onSpinWait();
-            }
-            String line = lines.readLine();
-            assertTrue(line.endsWith("[DEBUG] agent: " + MARK), line);
+            // The command gets only what is logged once it has connected.
+            Eventually.value(
+                    () -> {
+                        System.getLogger("dev.steppe").log(System.Logger.Level.DEBUG, MARK);
+                        return lines.ready() ? lines.readLine() : "";
+                    },
+                    line -> line.endsWith("[DEBUG] agent: " + MARK));
         } finally {
             process.destroyForcibly();
         }

@@ -3,6 +3,7 @@ package dev.steppe.agent.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,9 +67,7 @@ final class ReloadTest {
         }
     }
 
-    private void awaitLine(String text) throws IOException {
-        while (!log().contains(text)) {
-            Thread.onSpinWait();
-        }
+    private void awaitLine(String text) {
+        Eventually.value(this::log, written -> written.contains(text));
     }
 }

@@ -17,6 +17,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.cluster.LoopbackPorts;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.waiting.Eventually;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +26,6 @@ import java.security.cert.Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A server and a client with certificates, each an agent of its own in this process. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class SecuredAgentTest {
-    private static final long POLL_NS = 2_000_000;
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String JOB = """
             {"Job": {"ID": "web", "Type": "service", "TaskGroups": [{"Name": "app", "Tasks": [
@@ -76,9 +75,7 @@ final class SecuredAgentTest {
         AgentProcess agent = AgentProcess.start(
                 AgentConfigReader.read(List.of(file), Map.of(), Map.of()).config(),
                 ServerWorld.real().with(halts));
-        while (!agent.isReady()) {
-            LockSupport.parkNanos(POLL_NS);
-        }
+        Eventually.holds(holder + " is ready", agent::isReady);
         return agent;
     }
 
@@ -126,13 +123,8 @@ final class SecuredAgentTest {
                 String word = "/v1/client/fs/cat/" + id + "?path=main/local/word";
                 assertEquals("secret", operator.get(word).body());
                 operator.send("PUT", "/v1/var/nomad/jobs/web/app", variable.replace("secret", "newer"));
-                while (!operator.get(word).body().equals("newer")) {
-                    LockSupport.parkNanos(POLL_NS);
-                }
-                JsonNode task = MAPPER.readTree(
-                                operator.get("/v1/allocation/" + id).body())
-                        .at("/TaskStates/main");
-                assertEquals("Received", task.at("/Events/0/Type").asText(), task.toString());
+                Eventually.equal("newer", () -> operator.get(word).body());
+                await(operator, "/v1/allocation/" + id, "/TaskStates/main/Events/0/Type", "Received");
                 assertEquals(200, operator.send("PUT", "/v1/jobs", BAD_JOB).statusCode());
                 await(operator, "/v1/job/bad/allocations", "/0/ClientStatus", "failed");
                 assertEquals("{\"exited\":true,\"result\":{\"exit_code\":7}}", operator.exec(id, "main", "exit 7"));
@@ -160,14 +152,10 @@ final class SecuredAgentTest {
     }
 
     /** The answer as soon as it has a value at a place. */
-    private static JsonNode await(OperatorClient operator, String path, String place, String value) throws Exception {
-        while (true) {
-            JsonNode answer = MAPPER.readTree(operator.get(path).body());
-            if (answer.at(place).asText().equals(value)) {
-                return answer;
-            }
-            LockSupport.parkNanos(POLL_NS);
-        }
+    private static JsonNode await(OperatorClient operator, String path, String place, String value) {
+        return Eventually.value(
+                () -> MAPPER.readTree(operator.get(path).body()),
+                found -> found.at(place).asText().equals(value));
     }
 
     /** A read that waits goes on, and new connections meet the new certificate. */
@@ -215,16 +203,13 @@ final class SecuredAgentTest {
 
     /** What the task has written, as soon as there is something. */
     private static String output(OperatorClient operator) throws Exception {
-        while (true) {
-            JsonNode rows =
-                    MAPPER.readTree(operator.get("/v1/job/web/allocations").body());
-            String id = rows.at("/0/ID").asText();
-            var reply = operator.get("/v1/client/fs/logs/" + id + "?task=main&type=stdout");
-            if (reply.statusCode() == 200 && !reply.body().isEmpty()) {
-                byte[] data = MAPPER.readTree(reply.body()).path("Data").binaryValue();
-                return new String(data, StandardCharsets.UTF_8).strip();
-            }
-            LockSupport.parkNanos(POLL_NS);
-        }
+        String id = await(operator, "/v1/job/web/allocations", "/0/ClientStatus", "running")
+                .at("/0/ID")
+                .asText();
+        HttpResponse<String> reply = Eventually.value(
+                () -> operator.get("/v1/client/fs/logs/" + id + "?task=main&type=stdout"),
+                sent -> sent.statusCode() == 200 && !sent.body().isEmpty());
+        byte[] data = MAPPER.readTree(reply.body()).path("Data").binaryValue();
+        return new String(data, StandardCharsets.UTF_8).strip();
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.StreamSupport;
@@ -69,12 +70,11 @@ final class SeparateRegionsTest {
             assertEquals(
                     "127.0.0.1:" + first,
                     west.read("/v1/status/leader?region=east").asText());
-            assertEquals(
+            Eventually.equal(
                     List.of("server-1.east alive", "server-1.west alive"),
-                    members(east.read("/v1/agent/members").path("Members")));
-            while (west.send("PUT", "/v1/jobs", JOB).status() != 200) {
-                Thread.onSpinWait(); // The regions have not found each other yet.
-            }
+                    () -> members(east.read("/v1/agent/members").path("Members")));
+            // It is refused until the regions have found each other.
+            Eventually.value(() -> west.send("PUT", "/v1/jobs", JOB), reply -> reply.status() == 200);
             for (ApiClient api : List.of(east, west)) {
                 for (String region : List.of("east", "west")) {
                     JsonNode deployment = api.await(
@@ -91,9 +91,9 @@ final class SeparateRegionsTest {
                         rows -> !rows.findValuesAsText("ClientStatus").contains("running"));
             }
             agents.end(two);
-            assertEquals(
+            Eventually.equal(
                     List.of("server-1.east alive", "server-1.west failed"),
-                    members(east.read("/v1/agent/members").path("Members")));
+                    () -> members(east.read("/v1/agent/members").path("Members")));
             assertEquals(List.of(), agents.halts());
         }
     }

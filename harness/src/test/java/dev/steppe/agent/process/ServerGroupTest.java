@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RemoteCommandSession;
+import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,15 +57,17 @@ final class ServerGroupTest {
                     plugin "raw_exec" { config { enabled = true } }
                     """.formatted(first + 2 * follower));
             LocalAgents.ready(machine);
-            servers.get(follower).write("/v1/jobs", JOB.formatted("web", 1));
+            servers.get(follower).writeRepeatable("/v1/jobs", JOB.formatted("web", 1));
             runsCommands(servers, started);
             for (int next = 0; next < 3; next++) {
                 String address = "127.0.0.1:" + (first + 2 * next);
                 JsonNode done = servers.get((next + 1) % 3)
-                        .write("/v1/operator/raft/transfer-leadership?address=" + address, "");
+                        .writeRepeatable("/v1/operator/raft/transfer-leadership?address=" + address, "");
                 assertEquals(address, done.at("/To/Address").asText());
-                servers.get((next + 2) % 3).write("/v1/jobs", JOB.formatted("job-" + next, 0));
-                assertEquals(next, leader(servers.get(next), first));
+                servers.get((next + 2) % 3).writeRepeatable("/v1/jobs", JOB.formatted("job-" + next, 0));
+                for (ApiClient server : servers) {
+                    server.await("/v1/status/leader", leader -> leader.asText().equals(address));
+                }
             }
             removesAServer(servers, first);
             deletesAnEvaluation(servers.get(0));
@@ -79,7 +82,9 @@ final class ServerGroupTest {
 
     /** The position of the leader among the servers. */
     private static int leader(ApiClient server, int first) throws Exception {
-        String address = server.read("/v1/status/leader").asText();
+        String address = server.await(
+                        "/v1/status/leader", leader -> !leader.asText().isEmpty())
+                .asText();
         return (Integer.parseInt(address.substring(address.indexOf(':') + 1)) - first) / 2;
     }
 
@@ -125,15 +130,18 @@ final class ServerGroupTest {
         ApiClient.Reply unknown = servers.get(0).send("DELETE", "/v1/operator/raft/peer?id=nosuch", "");
         assertEquals("id \"nosuch\" was not found in the Raft configuration", unknown.text());
         assertEquals(500, unknown.status());
-        JsonNode health = servers.get(0).read("/v1/operator/autopilot/health");
-        assertEquals(1, health.path("FailureTolerance").asInt(), health.toString());
+        JsonNode health = servers.get(0)
+                .await(
+                        "/v1/operator/autopilot/health",
+                        found -> found.path("FailureTolerance").asInt() == 1);
         assertEquals(3, health.path("Servers").size());
         servers.get(0).done("DELETE", "/v1/operator/raft/peer?address=127.0.0.1:" + (first + 2), "");
-        JsonNode left = servers.get(0).read("/v1/operator/raft/configuration").path("Servers");
-        assertEquals(
+        Eventually.equal(
                 List.of("127.0.0.1:" + first, "127.0.0.1:" + (first + 4)),
-                left.findValuesAsText("Address"),
-                left.toString());
+                () -> servers.get(0)
+                        .await("/v1/operator/raft/configuration")
+                        .path("Servers")
+                        .findValuesAsText("Address"));
     }
 
     private static void deletesAnEvaluation(ApiClient server) throws Exception {
@@ -145,7 +153,7 @@ final class ServerGroupTest {
         assertTrue(early.text().contains("while planning is paused"), early.text());
         server.write("/v1/operator/scheduler/configuration", "{\"PauseEvalBroker\": true}");
         server.write("/v1/jobs", JOB.formatted("open", 1));
-        String used = server.read("/v1/evaluations?job=web").at("/0/ID").asText();
+        String used = server.read("/v1/job/web/allocations").at("/0/EvalID").asText();
         ApiClient.Reply kept = server.send("DELETE", "/v1/evaluations", "{\"EvalIDs\": [\"" + used + "\"]}");
         assertTrue(kept.text().startsWith("evaluation " + used + " placed allocations that still exist"), kept.text());
         assertEquals(

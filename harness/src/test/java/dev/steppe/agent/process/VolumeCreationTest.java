@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class VolumeCreationTest {
     private static final String JOB = """
-            {"Job": {"ID": "db", "Type": "batch", "TaskGroups": [{"Name": "app",
-              "Volumes": {"data": {"Type": "host", "Source": "%s"}},
+            {"Job": {"ID": "%1$s", "Type": "batch", "TaskGroups": [{"Name": "app",
+              "Volumes": {"data": {"Type": "host", "Source": "%1$s"}},
               "Tasks": [{"Name": "main", "Driver": "raw_exec", "Resources": {"CPU": 20, "MemoryMB": 16},
                "Config": {"command": "sh", "args": ["-c", "echo row > local/data/table"]},
                "VolumeMounts": [{"Volume": "data", "Destination": "local/data"}]}]}]}}
@@ -73,10 +73,10 @@ final class VolumeCreationTest {
         api.await("/v1/volume/host/" + id, row -> row.path("State").asText().equals("ready"));
         api.write("/v1/jobs", JOB.formatted(name));
         api.await(
-                "/v1/job/db/allocations",
+                "/v1/job/" + name + "/allocations",
                 rows -> rows.findValuesAsText("ClientStatus").contains("complete"));
         assertEquals("row\n", Files.readString(place.resolve("table")));
-        api.done("DELETE", "/v1/job/db?purge=true", "");
+        api.done("DELETE", "/v1/job/" + name + "?purge=true", "");
         api.done("DELETE", "/v1/volume/host/" + id, "");
         assertEquals(404, api.get("/v1/volume/host/" + id).status());
     }
