@@ -38,6 +38,7 @@ final class JobPlanCommand extends RemoteCommand {
                     region,
                     agent.inRegion(region).put("/v1/job/" + AgentClient.encoded(id) + "/plan", submission.body()));
         }
+        warn(plans.values().iterator().next());
         boolean isChange = plans.values().stream().anyMatch(JobPlanCommand::changesSomething);
         print(
                 root -> {

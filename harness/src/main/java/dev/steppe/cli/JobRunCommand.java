@@ -34,6 +34,7 @@ final class JobRunCommand extends ChangeCommand {
             enforce(submission.body());
         }
         JsonNode written = own.put("/v1/jobs", submission.body());
+        warn(written);
         // A job of several regions may have gone to one that was not asked.
         AgentClient followed = submission.regions().isEmpty()
                 ? own

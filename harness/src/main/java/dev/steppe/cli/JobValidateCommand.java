@@ -19,6 +19,7 @@ final class JobValidateCommand extends RemoteCommand {
     int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         JobFileArgument.Submission submission = file.read();
         JsonNode answer = agent.put("/v1/validate/job", submission.body());
+        warn(answer);
         String problems = answer.path("Error").asText();
         if (!problems.isEmpty()) {
             throw new OperatingFault(problems);

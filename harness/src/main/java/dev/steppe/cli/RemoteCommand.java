@@ -1,5 +1,6 @@
 package dev.steppe.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.remote.AgentClient;
@@ -71,6 +72,11 @@ abstract class RemoteCommand implements Callable<Integer> {
 
     CommandSpec spec() {
         return spec;
+    }
+
+    /** Prints the warnings in an agent's response to standard error. */
+    void warn(JsonNode response) {
+        response.path("Warnings").asText("").lines().forEach(line -> output.warn("warning: " + line));
     }
 
     /** The refusal of arguments that do not fit together. */

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Asks once whether a service works. Called by workers, which it blocks for the check's time-out at most. */
@@ -70,6 +71,12 @@ final class HealthProbe {
             socket.connect(new InetSocketAddress(address.getHostString(), address.getPort()), timeoutMs(check));
             return new Answer(true, false, "connected to " + address);
         }
+    }
+
+    /** Whether a check sends this header; the JDK's client drops some. */
+    static boolean canSend(String header) {
+        return Stream.of("Connection", "Content-Length", "Host", "Origin", "Transfer-Encoding", "Upgrade", "Via")
+                .noneMatch(header::equalsIgnoreCase);
     }
 
     private static Answer http(Check check, InetSocketAddress address) throws IOException {

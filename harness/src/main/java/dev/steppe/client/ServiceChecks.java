@@ -168,10 +168,14 @@ final class ServiceChecks {
                         port.address().isEmpty() ? own : port.address(), port.number());
             }
         }
+        int number = portNumber(label);
+        return number < 0 ? null : InetSocketAddress.createUnresolved("127.0.0.1", number);
+    }
+
+    /** The port that a label gives as a number; -1 if it does not. */
+    static int portNumber(String label) {
         boolean isNumber =
                 !label.isEmpty() && label.length() <= 5 && label.chars().allMatch(c -> c >= '0' && c <= '9');
-        return isNumber && Integer.parseInt(label) < 1 << 16
-                ? InetSocketAddress.createUnresolved("127.0.0.1", Integer.parseInt(label))
-                : null;
+        return isNumber && Integer.parseInt(label) < 1 << 16 ? Integer.parseInt(label) : -1;
     }
 }

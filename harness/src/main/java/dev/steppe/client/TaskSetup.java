@@ -3,14 +3,11 @@ package dev.steppe.client;
 import dev.steppe.agent.json.DispatchedPayload;
 import dev.steppe.agent.json.GroupSettings;
 import dev.steppe.agent.json.GroupSettings.Artifact;
-import dev.steppe.agent.json.GroupSettings.Template;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
-import dev.steppe.client.artifact.ArtifactDownload;
 import dev.steppe.client.artifact.ArtifactFault;
 import dev.steppe.client.artifact.ContainedPath;
 import dev.steppe.client.driver.DriverFault;
-import dev.steppe.client.driver.SignalName;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
@@ -24,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -60,26 +56,11 @@ final class TaskSetup {
 
     /** Refuses what could never start. Writes nothing and asks nobody. */
     void check() throws DriverFault, ArtifactFault {
-        TaskVariables variables = variables(true);
-        for (Artifact artifact : settings.artifacts()) {
-            download(artifact, variables);
-        }
-        for (Template template : settings.templates()) {
-            if (template.sourcePath().isEmpty()) {
-                TemplateFiles.parsed(template, template.text());
-            }
-            if (template.destination().isEmpty()) {
-                throw DriverFault.lasting(
-                        "a template of task " + task.name() + " lacks DestPath; name a file in local/");
-            }
-            if (template.change().mode().equals("signal")) {
-                SignalName.bare(template.change().signal());
-            }
+        for (TaskRules.Rule rule :
+                TaskRules.of(allocation.group(), settings, directories.of(task.name()), variables(false))) {
+            rule.check().run();
         }
         payload();
-        if (!settings.killSignal().isEmpty()) {
-            SignalName.bare(settings.killSignal());
-        }
         driver.check(launch("check", Map.of()));
     }
 
@@ -109,7 +90,7 @@ final class TaskSetup {
         writePayload(own);
         TaskVariables onMachine = variables(false);
         for (Artifact artifact : settings.artifacts()) {
-            download(artifact, onMachine).into(own.task(), own.tmp());
+            TaskRules.download(artifact, onMachine).into(own.task(), own.tmp());
         }
         return templates().write(settings.templates(), List.of());
     }
@@ -137,15 +118,7 @@ final class TaskSetup {
 
     /** The items of a variable that the task may read; null if it does not exist. May wait for the servers. */
     private @Nullable Map<String, String> items(String path) throws DriverFault {
-        String parent = allocation.job().lineage().parentId();
-        String ofJob =
-                "nomad/jobs/" + (parent.isEmpty() ? allocation.job().key().id() : parent);
-        String ofGroup = ofJob + "/" + allocation.group().name();
-        List<String> readable = List.of("nomad/jobs", ofJob, ofGroup, ofGroup + "/" + task.name());
-        if (!readable.contains(path)) {
-            throw DriverFault.lasting("a template reads variable " + path + ", but task " + task.name()
-                    + " may only read " + String.join(", ", readable));
-        }
+        TaskRules.readable(allocation.job(), allocation.group().name(), task.name(), path);
         if (itemsByPath == null) {
             try {
                 itemsByPath = parts.servers()
@@ -170,24 +143,9 @@ final class TaskSetup {
         }
     }
 
-    private static ArtifactDownload download(Artifact artifact, TaskVariables variables) throws ArtifactFault {
-        Map<String, String> options = new TreeMap<>();
-        artifact.options().forEach((name, value) -> options.put(name, variables.replaced(value)));
-        Map<String, String> headers = new TreeMap<>();
-        artifact.headers().forEach((name, value) -> headers.put(name, variables.replaced(value)));
-        return ArtifactDownload.of(
-                variables.replaced(artifact.source()),
-                variables.replaced(artifact.destination()),
-                artifact.mode(),
-                options,
-                headers);
-    }
-
     /** The task as its driver gets it. */
     TaskLaunch launch(String runId, Map<String, String> variablesOfTemplates) throws DriverFault {
         TaskVariables variables = variables(true);
-        TaskLimits limits = limits();
-        variables.limits(limits);
         variables.add(variablesOfTemplates);
         TaskLaunch.Directories own = directories.of(task.name());
         if (settings.logs().maxBytes() == 0) {
@@ -204,7 +162,7 @@ final class TaskSetup {
                 ports(),
                 devices(),
                 mounts(variables),
-                limits);
+                limits());
     }
 
     /** What a volume covers must exist. A task with files of its own has no part in that. */
@@ -227,11 +185,7 @@ final class TaskSetup {
     private List<TaskLaunch.Mount> mounts(TaskVariables variables) throws DriverFault {
         List<TaskLaunch.Mount> mounts = new ArrayList<>();
         for (GroupSettings.Mount mount : settings.mounts()) {
-            VolumeAsk ask = allocation.group().needs().volumes().stream()
-                    .filter(one -> one.name().equals(mount.volume()))
-                    .findFirst()
-                    .orElseThrow(() -> DriverFault.lasting("the task " + task.name() + " mounts the volume \""
-                            + mount.volume() + "\", which its group does not have; add it to the group"));
+            VolumeAsk ask = TaskRules.volume(allocation.group(), mount);
             String source = ask.sourceOf(allocation.slot().ordinal());
             ClientConfig.Volume volume = parts.volumes().find(source);
             if (ask.kind() != VolumeAsk.Kind.HOST) {
@@ -267,6 +221,7 @@ final class TaskSetup {
                 parts.config().region(),
                 directories.of(task.name()),
                 ports(),
+                limits(),
                 isForTask && driver.hasOwnFiles());
     }
 

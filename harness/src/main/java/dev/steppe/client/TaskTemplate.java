@@ -1,8 +1,11 @@
 package dev.steppe.client;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.template.Template;
 import dev.steppe.client.template.TemplateFault;
+import dev.steppe.client.template.TemplateUses;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -13,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * </code>.
  */
 final class TaskTemplate {
+    private static final String EXPORT = "export ";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     private final String file;
     private final Template template;
 
@@ -36,6 +42,11 @@ final class TaskTemplate {
         }
         String sentence = "the template of " + file + " " + fault.getMessage();
         return fault.isPassing() ? DriverFault.passing(sentence) : DriverFault.lasting(sentence);
+    }
+
+    /** What it reads. */
+    TemplateUses uses() {
+        return template.uses();
     }
 
     /** Reads the items of the variables that the servers keep. */
@@ -68,7 +79,10 @@ final class TaskTemplate {
         }
     }
 
-    /** The variables in lines such as {@code NAME=value}; blank lines and those that begin with # do not count. */
+    /**
+     * The variables in lines such as {@code NAME=value}, which may begin with {@code export} and end with a comment.
+     * Blank lines and those that begin with # do not count.
+     */
     static Map<String, String> variables(String file, String text) throws DriverFault {
         Map<String, String> variables = new TreeMap<>();
         for (String line : text.lines().map(String::strip).toList()) {
@@ -80,12 +94,48 @@ final class TaskTemplate {
                 throw DriverFault.lasting(
                         "the template of " + file + " is to set variables, but has a line without \"=\"");
             }
-            String value = line.substring(equals + 1).strip();
-            boolean isQuoted = value.length() > 1
-                    && (value.charAt(0) == '"' || value.charAt(0) == '\'')
-                    && value.charAt(0) == value.charAt(value.length() - 1);
-            variables.put(line.substring(0, equals).strip(), isQuoted ? value.substring(1, value.length() - 1) : value);
+            String name = line.substring(0, equals).strip();
+            variables.put(
+                    name.startsWith(EXPORT) ? name.substring(EXPORT.length()).strip() : name,
+                    value(line.substring(equals + 1)));
         }
         return variables;
+    }
+
+    /** A value without its quotes and its comment. Within double quotes, the escapes of JSON apply. */
+    private static String value(String written) {
+        String value = written.strip();
+        int end = value.startsWith("\"") || value.startsWith("'") ? closingQuote(value) : -1;
+        if (end < 0) {
+            int comment = written.replace('\t', ' ').indexOf(" #");
+            return comment < 0 ? value : written.substring(0, comment).strip();
+        }
+        String inside = value.substring(1, end);
+        try {
+            return value.startsWith("'") ? inside : JSON.readValue('"' + inside + '"', String.class);
+        } catch (JsonProcessingException noJson) {
+            return inside;
+        }
+    }
+
+    /** The first quote like the opening one after which the line ends, or a comment begins; -1 if there is none. */
+    private static int closingQuote(String value) {
+        char quote = value.charAt(0);
+        for (int i = 1; i < value.length(); i++) {
+            if (value.charAt(i) == quote && isEndOfValue(value, i + 1)) {
+                return i;
+            } else if (quote == '"' && value.charAt(i) == '\\' && i + 2 < value.length()) {
+                i++;
+            }
+        }
+        return -1;
+    }
+
+    private static boolean isEndOfValue(String value, int from) {
+        int next = from;
+        while (next < value.length() && Character.isWhitespace(value.charAt(next))) {
+            next++;
+        }
+        return next == value.length() || value.charAt(next) == '#';
     }
 }

@@ -39,6 +39,7 @@ final class TaskVariables {
             String region,
             TaskLaunch.Directories directories,
             List<TaskLaunch.Port> ports,
+            TaskLimits limits,
             boolean isInside) {
         this.node = node;
         env.put("NOMAD_ALLOC_DIR", isInside ? "/alloc" : directories.shared().toString());
@@ -51,6 +52,7 @@ final class TaskVariables {
         identity(new PublicIds(region).text(allocation.id()), allocation, task);
         addresses(ports);
         devices(allocation.held(), task);
+        limits(limits);
         for (var meta : List.of(allocation.job().meta(), allocation.group().meta(), task.meta())) {
             meta.forEach((name, value) -> {
                 env.put("NOMAD_META_" + identifier(name), replaced(value));
@@ -105,16 +107,16 @@ final class TaskVariables {
     }
 
     /** Adds the limits, in the units of the job file. */
-    void limits(TaskLimits limits) {
-        env.putIfAbsent("NOMAD_CPU_LIMIT", Integer.toString(limits.cpuMhz()));
-        env.putIfAbsent("NOMAD_MEMORY_LIMIT", Long.toString(limits.memoryBytes() >> 20));
+    private void limits(TaskLimits limits) {
+        env.put("NOMAD_CPU_LIMIT", Integer.toString(limits.cpuMhz()));
+        env.put("NOMAD_MEMORY_LIMIT", Long.toString(limits.memoryBytes() >> 20));
         if (limits.memoryMaxBytes() > limits.memoryBytes()) {
-            env.putIfAbsent("NOMAD_MEMORY_MAX_LIMIT", Long.toString(limits.memoryMaxBytes() >> 20));
+            env.put("NOMAD_MEMORY_MAX_LIMIT", Long.toString(limits.memoryMaxBytes() >> 20));
         }
         if (!limits.cores().isEmpty()) {
             String cores = String.join(
                     ",", limits.cores().stream().map(String::valueOf).toList());
-            env.putIfAbsent("NOMAD_CPU_CORES", cores);
+            env.put("NOMAD_CPU_CORES", cores);
         }
     }
 
@@ -164,8 +166,13 @@ final class TaskVariables {
             case "node.class" -> node.nodeClass();
             case "node.pool" -> node.nodePool();
             case "node.region" -> env.get("NOMAD_REGION");
-            default -> env.get(target);
+            default -> env.get(target.startsWith("NOMAD_") && !env.containsKey(target) ? identifier(target) : target);
         };
+    }
+
+    /** Whether a variable or target has a value. */
+    boolean has(String name) {
+        return value(name) != null;
     }
 
     /** The value of a variable or target; empty if it has none. */

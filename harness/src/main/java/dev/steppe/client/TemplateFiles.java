@@ -130,7 +130,7 @@ final class TemplateFiles {
     }
 
     /** Octal digits such as 0644 in Java's form. */
-    private static String permissions(Template template) throws DriverFault {
+    static String permissions(Template template) throws DriverFault {
         String digits = template.permissions();
         String lastThree = digits.substring(Math.max(0, digits.length() - 3));
         StringBuilder text = new StringBuilder();

@@ -117,6 +117,15 @@ final class TaskTemplateTest {
     void linesBecomeVariables() throws DriverFault {
         String text = "# comment\n\nA=1\n B = \"two words\"\nC=x=y\n";
         assertEquals(Map.of("A", "1", "B", "two words", "C", "x=y"), TaskTemplate.variables("x", text));
+        assertEquals(
+                Map.of("A", "1", "B", "a\n\"b\" # c", "C", "a\\n", "D", "#fff", "E", "{\"a\":1}"),
+                TaskTemplate.variables("x", """
+                        export A=1 # comment
+                        B="a\\n\\"b\\" # c" # comment
+                        C='a\\n'
+                        D=#fff
+                        E={"a":1}
+                        """));
         assertThrows(DriverFault.class, () -> TaskTemplate.variables("x", "no assignment"));
         assertThrows(DriverFault.class, () -> rendered("{{ env \"NAME\""));
     }

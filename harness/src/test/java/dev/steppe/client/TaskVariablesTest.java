@@ -57,13 +57,18 @@ final class TaskVariablesTest {
                 "east",
                 new TaskLaunch.Directories(task, Path.of("/a/alloc"), task, task),
                 List.of(new TaskLaunch.Port("http-api", "10.0.0.1", 20_000, 8_080)),
+                new TaskLimits(500, 250, List.of(1, 3), 64 << 20, 128 << 20),
                 false);
+    }
+
+    @Test
+    void aPortIsKnownByItsLabelAsWritten() {
+        assertEquals("8080 64", variables().replaced("${NOMAD_PORT_http-api} ${NOMAD_MEMORY_LIMIT}"));
     }
 
     @Test
     void theEnvironmentDescribesTheAllocation() {
         TaskVariables variables = variables();
-        variables.limits(new TaskLimits(500, 250, List.of(1, 3), 64 << 20, 128 << 20));
         Map<String, String> env = variables.env();
         Map<String, String> expected = new TreeMap<>(Map.of(
                 "NOMAD_ALLOC_NAME", "shop.web[3]",

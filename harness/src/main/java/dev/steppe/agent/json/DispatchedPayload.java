@@ -6,7 +6,7 @@ import java.util.Base64;
 
 /** What was handed to a parameterized job when this job was dispatched from it. */
 public final class DispatchedPayload {
-    private static final String MEMBER = "Payload";
+    static final String MEMBER = "Payload";
 
     private DispatchedPayload() {}
 

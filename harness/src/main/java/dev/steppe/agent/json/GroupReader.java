@@ -100,9 +100,19 @@ final class GroupReader {
         var meta = task.textMap("Meta");
         TaskLife life = life(task);
         ObjectReader resources = task.part("Resources");
-        resources.objects("Networks").forEach(network -> ports.addAll(ResourceRequestReader.ports(network)));
+        for (ObjectReader network : resources.objects("Networks")) {
+            ports.addAll(ResourceRequestReader.ports(network));
+            network.rest().forEach((field, value) -> {
+                if (!value.isEmpty()) {
+                    task.problems().dropped(network.pathOf(field), "only the ports of a task's network are read");
+                }
+            });
+        }
         int coreCount = resources.count("Cores", 0);
         int cpuMhz = resources.count("CPU", coreCount == 0 ? CPU_DEFAULT_MHZ : 0);
+        if (coreCount != 0 && cpuMhz != 0) {
+            task.problems().dropped(resources.pathOf("CPU"), "the task reserves whole cores; remove it");
+        }
         int memoryMb = resources.count("MemoryMB", MEMORY_DEFAULT_MB);
         TaskNeeds needs = new TaskNeeds(
                 coreCount,

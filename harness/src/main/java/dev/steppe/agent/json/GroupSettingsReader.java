@@ -11,20 +11,27 @@ import dev.steppe.agent.json.GroupSettings.Request;
 import dev.steppe.agent.json.GroupSettings.Restart;
 import dev.steppe.agent.json.GroupSettings.Service;
 import dev.steppe.agent.json.GroupSettings.Template;
+import dev.steppe.agent.json.JobBlocks.BlockType;
+import dev.steppe.agent.json.JobFinding.Severity;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a client needs of a group from the members that the scheduler has kept unread. */
+/**
+ * Reads what a client needs of a group from the fields that the scheduler has kept. Clients read these fields nowhere
+ * else, so a field that is not requested here has no effect, and is reported as such.
+ */
 public final class GroupSettingsReader {
     private static final long MIB = 1 << 20;
     private static final int LOG_FILES = 10;
@@ -46,37 +53,97 @@ public final class GroupSettingsReader {
             "Secrets", "secret providers",
             "Vault", "Vault");
 
-    private final Problems problems = Problems.forgiving();
+    private final String group;
+    private final List<JobFinding> findings;
+    /** The task that is being read; empty while it is the group or the job. */
+    private String task = "";
 
-    private GroupSettingsReader() {}
+    private GroupSettingsReader(String group, List<JobFinding> findings) {
+        this.group = group;
+        this.findings = findings;
+    }
 
-    /** The settings of {@code group}. Each problem is one sentence and is added to {@code problems}. */
+    /** The settings of {@code group}. Adds a message to {@code problems} for each field that a client refuses. */
     public static GroupSettings read(JobType type, TaskGroup group, List<String> problems) {
-        GroupSettingsReader reader = new GroupSettingsReader();
-        GroupSettings settings = reader.group(type, group);
-        reader.problems.found().forEach(problem -> problems.add(problem.withoutPlace()));
+        List<JobFinding> findings = new ArrayList<>();
+        GroupSettings settings = inspect(type, group, findings);
+        for (JobFinding finding : findings) {
+            if (finding.severity() != Severity.IGNORED) {
+                String owner = finding.task().isEmpty() ? "" : "task " + finding.task() + ": ";
+                problems.add(owner + finding.field() + " " + finding.message());
+            }
+        }
         return settings;
     }
 
+    /** The settings of {@code group}. Adds a finding for each field that a client refuses, or does not read. */
+    public static GroupSettings inspect(JobType type, TaskGroup group, List<JobFinding> findings) {
+        return new GroupSettingsReader(group.name(), findings).group(type, group);
+    }
+
+    /** Adds a finding for each kept field of the job itself that a client does not read. */
+    public static void inspect(Job job, List<JobFinding> findings) {
+        GroupSettingsReader reader = new GroupSettingsReader("", findings);
+        ObjectReader fields = reader.fields(JobBlocks.JOB, job.opaque(), Opaque.NONE);
+        fields.drop(DispatchedPayload.MEMBER);
+        reader.finish(fields);
+    }
+
     private GroupSettings group(JobType type, TaskGroup group) {
-        ObjectReader members = members("", group.opaque(), group.loose());
-        refuse(members, UNSUPPORTED_OF_GROUP);
-        ObjectReader restart = members.part("RestartPolicy");
+        ObjectReader fields = fields(JobBlocks.GROUP, group.opaque(), group.loose());
+        refuse(fields, UNSUPPORTED_OF_GROUP);
+        Restart restart = restart(fields.part("RestartPolicy"), usual(type));
+        long shutdownDelayMs = fields.timeMs("ShutdownDelay", 0);
+        List<Service> services = services(fields);
+        // Clients read nothing in these. Opening them names their fields in the findings, not only the blocks.
+        fields.objects("Networks");
+        fields.part("Scaling");
+        finish(fields);
         TreeMap<String, GroupSettings.Task> tasks = new TreeMap<>();
-        for (Task task : group.tasks()) {
-            ObjectReader own = members("task " + task.name() + ": ", task.opaque(), task.loose());
+        for (Task spec : group.tasks()) {
+            task = spec.name();
+            ObjectReader own = fields(JobBlocks.TASK, spec.opaque(), spec.loose());
             refuse(own, UNSUPPORTED_OF_TASK);
             refuseIdentities(own);
-            tasks.put(task.name(), task(own, restart(own.part("RestartPolicy"), restart(restart, usual(type)))));
+            own.part("Resources");
+            tasks.put(task, task(own, restart(own.part("RestartPolicy"), restart)));
+            finish(own);
         }
-        return new GroupSettings(members.timeMs("ShutdownDelay", 0), services(members), tasks);
+        return new GroupSettings(shutdownDelayMs, services, tasks);
+    }
+
+    /** The kept fields of a job, group or task that differ from their defaults. */
+    private ObjectReader fields(BlockType type, Opaque destructive, Opaque inPlace) {
+        Map<String, Json> fields = Map.of();
+        try {
+            fields = CanonicalFields.MEANING.of(type, KeptFields.together(destructive, inPlace, Set.of()));
+        } catch (OperatingFault e) {
+            add(Severity.INVALID, "the fields for clients", "cannot be read: " + e.getMessage());
+        }
+        return new ObjectReader(new Json.Obj(fields, Json.Place.START), "", Problems.forgiving());
+    }
+
+    /** Reports the malformed fields of a job, group or task, and those that nothing has read. */
+    private void finish(ObjectReader owner) {
+        owner.problems().found().forEach(problem -> add(Severity.INVALID, problem.field(), problem.breach()));
+        owner.unread()
+                .forEach(field -> add(Severity.IGNORED, field, "has no effect: neither servers nor clients read it"));
+    }
+
+    private void add(Severity severity, String field, String message) {
+        findings.add(new JobFinding(severity, group, task, field, message));
+    }
+
+    private void unsupported(ObjectReader owner, String name, String message) {
+        owner.drop(name);
+        add(Severity.UNSUPPORTED, owner.pathOf(name), message);
     }
 
     private GroupSettings.Task task(ObjectReader task, Restart restart) {
         ObjectReader logs = task.part("LogConfig");
         long logMaxBytes = logs.flag("Disabled", false)
                 ? 0
-                : MIB * count(logs, "MaxFiles", LOG_FILES) * count(logs, "MaxFileSizeMB", LOG_FILE_MB);
+                : MIB * logLimit(logs, "MaxFiles", LOG_FILES) * logLimit(logs, "MaxFileSizeMB", LOG_FILE_MB);
         Json config = task.take("Config");
         return new GroupSettings.Task(
                 config instanceof Json.Obj object ? values(object) : Map.of(),
@@ -92,19 +159,20 @@ public final class GroupSettingsReader {
                         .map(GroupSettingsReader::template)
                         .toList(),
                 services(task),
-                task.objects("VolumeMounts").stream()
-                        .map(GroupSettingsReader::mount)
-                        .toList(),
+                task.objects("VolumeMounts").stream().map(this::mount).toList(),
                 task.part("DispatchPayload").text("File", ""));
     }
 
-    private static Mount mount(ObjectReader mount) {
-        String propagation = keyword(mount, "PropagationMode", "private");
+    private Mount mount(ObjectReader mount) {
+        String propagation = mount.keyword("PropagationMode", "private");
         if (!propagation.equals("private")) {
-            mount.problem("PropagationMode", "is " + JsonText.printable(propagation) + "; clients know private");
+            unsupported(mount, "PropagationMode", "is " + JsonText.printable(propagation) + "; clients know private");
         }
         if (mount.says("SELinuxLabel")) {
-            mount.problem("SELinuxLabel", "is given, but clients label no volumes; label the directory, and remove it");
+            unsupported(
+                    mount,
+                    "SELinuxLabel",
+                    "is given, but clients label no volumes; label the directory, and remove it");
         }
         String destination = mount.text("Destination", "");
         if (destination.isEmpty()) {
@@ -113,55 +181,26 @@ public final class GroupSettingsReader {
         return new Mount(mount.text("Volume", ""), destination, mount.flag("ReadOnly", false));
     }
 
-    /** One object of both kinds of unread members. Where both have a part of one object, it is put together again. */
-    private ObjectReader members(String path, Opaque destructive, Opaque inPlace) {
-        Map<String, Json> members = new LinkedHashMap<>(parsed(path, inPlace));
-        parsed(path, destructive).forEach((name, value) -> {
-            Json other = members.get(name);
-            if (value instanceof Json.Obj part && other instanceof Json.Obj rest) {
-                Map<String, Json> whole = new LinkedHashMap<>(rest.members());
-                whole.putAll(part.members());
-                members.put(name, new Json.Obj(whole, rest.place()));
-            } else {
-                members.putIfAbsent(name, value); // Of services, the second kind has all members.
-            }
-        });
-        return new ObjectReader(new Json.Obj(members, Json.Place.START), path, problems);
-    }
-
-    private Map<String, Json> parsed(String path, Opaque members) {
-        if (members.lengthBytes() == 0) {
-            return Map.of();
-        }
-        try {
-            if (JsonText.parse(members.bytes()) instanceof Json.Obj object) {
-                return object.members();
-            }
-            problems.add(path + "the members for clients", Json.Place.START, "are no JSON object");
-        } catch (JsonText.Refused e) {
-            problems.add(
-                    path + "the members for clients",
-                    Json.Place.START,
-                    "cannot be read: " + e.problem().withoutPlace());
-        }
-        return Map.of();
-    }
-
-    private static void refuse(ObjectReader owner, Map<String, String> unsupported) {
+    private void refuse(ObjectReader owner, Map<String, String> unsupported) {
         new TreeMap<>(unsupported).forEach((name, needed) -> {
-            if (owner.says(name)) {
-                owner.problem(name, "needs " + needed + ", which clients do not have; remove it");
+            if (owner.has(name)) {
+                unsupported(owner, name, "needs " + needed + ", which clients do not have; remove it");
             }
         });
     }
 
     /** An identity that no file or variable shows to the task is of no consequence. */
-    private static void refuseIdentities(ObjectReader task) {
+    private void refuseIdentities(ObjectReader task) {
         List<ObjectReader> identities = new ArrayList<>(task.objects("Identities"));
         identities.add(task.part("Identity"));
         for (ObjectReader identity : identities) {
-            if (identity.flag("Env", false) || identity.flag("File", false)) {
-                identity.problem("Env", "needs workload identities, which clients do not have; remove the identity");
+            for (String shownAs : List.of("Env", "File")) {
+                if (identity.flag(shownAs, false)) {
+                    unsupported(
+                            identity,
+                            shownAs,
+                            "needs workload identities, which clients do not have; remove the identity");
+                }
             }
         }
     }
@@ -172,7 +211,7 @@ public final class GroupSettingsReader {
     }
 
     private static Restart restart(ObjectReader policy, Restart whenAbsent) {
-        String mode = keyword(policy, "Mode", whenAbsent.isDelaying() ? "delay" : "fail");
+        String mode = policy.keyword("Mode", whenAbsent.isDelaying() ? "delay" : "fail");
         if (!mode.equals("delay") && !mode.equals("fail")) {
             policy.problem("Mode", "is " + JsonText.printable(mode) + "; write delay or fail");
         }
@@ -186,8 +225,8 @@ public final class GroupSettingsReader {
     private static Artifact artifact(ObjectReader artifact) {
         return new Artifact(
                 artifact.text("GetterSource", ""),
-                text(artifact, "RelativeDest", "local/"),
-                keyword(artifact, "GetterMode", "any"),
+                artifact.text("RelativeDest", "local/"),
+                artifact.keyword("GetterMode", "any"),
                 artifact.textMap("GetterOptions"),
                 artifact.textMap("GetterHeaders"));
     }
@@ -197,16 +236,16 @@ public final class GroupSettingsReader {
                 template.text("SourcePath", ""),
                 template.text("EmbeddedTmpl", ""),
                 template.text("DestPath", ""),
-                text(template, "Perms", "0644"),
-                text(template, "LeftDelim", "{{"),
-                text(template, "RightDelim", "}}"),
+                template.text("Perms", "0644"),
+                template.text("LeftDelim", "{{"),
+                template.text("RightDelim", "}}"),
                 template.flag("Envvars", false),
                 template.flag("Once", false),
                 change(template));
     }
 
     private static Change change(ObjectReader template) {
-        String mode = keyword(template, "ChangeMode", "restart");
+        String mode = template.keyword("ChangeMode", "restart");
         String signal = template.text("ChangeSignal", "");
         ObjectReader script = template.part("ChangeScript");
         List<String> command = new ArrayList<>(List.of(script.text("Command", "")));
@@ -228,12 +267,20 @@ public final class GroupSettingsReader {
                 template.timeMs("Splay", SPLAY_MS));
     }
 
-    private static List<Service> services(ObjectReader owner) {
+    private List<Service> services(ObjectReader owner) {
         List<Service> services = new ArrayList<>();
         for (ObjectReader service : owner.objects("Services")) {
-            if (service.says("Connect")) {
-                service.problem("Connect", "needs Consul, which clients do not have; remove it");
+            if (service.has("Connect")) {
+                unsupported(service, "Connect", "needs Consul, which clients do not have; remove it");
             }
+            String provider = service.keyword("Provider", "consul");
+            add(
+                    Severity.IGNORED,
+                    service.pathOf("Provider"),
+                    "is " + JsonText.printable(provider) + ", but the service \""
+                            + JsonText.printable(service.text("Name", "")) + "\" is not registered "
+                            + (provider.equals("nomad") ? "in any catalog" : "in Consul")
+                            + "; clients only run its checks");
             List<Check> checks = new ArrayList<>();
             for (ObjectReader check : service.objects("Checks")) {
                 checks.add(check(check, service));
@@ -244,28 +291,32 @@ public final class GroupSettingsReader {
     }
 
     /** What the check does not say, its service may. */
-    private static Check check(ObjectReader check, ObjectReader service) {
+    private Check check(ObjectReader check, ObjectReader service) {
         String kind = check.keyword("Type", "");
         if (!List.of("tcp", "http", "script").contains(kind)) {
-            check.problem("Type", "is " + JsonText.printable(kind) + "; clients know tcp, http and script");
+            add(
+                    kind.equals("grpc") ? Severity.UNSUPPORTED : Severity.INVALID,
+                    check.pathOf("Type"),
+                    "is " + (kind.isEmpty() ? "missing" : JsonText.printable(kind))
+                            + "; clients know tcp, http and script");
         }
         ObjectReader header = check.part("Header");
         TreeMap<String, List<String>> headers = new TreeMap<>();
         header.object().members().keySet().forEach(name -> headers.put(name, header.texts(name, List.of())));
         Request request = new Request(
-                keyword(check, "Protocol", "http"),
-                text(check, "Method", "GET"),
-                text(check, "Path", "/"),
+                check.keyword("Protocol", "http"),
+                check.text("Method", "GET"),
+                check.text("Path", "/"),
                 headers,
                 check.text("Body", ""),
                 check.flag("TLSSkipVerify", false));
         List<String> command = new ArrayList<>(List.of(check.text("Command", "")));
         command.addAll(check.texts("Args", List.of()));
         return new Check(
-                text(check, "Name", "service: \"" + service.text("Name", "") + "\" check"),
+                check.text("Name", "service: \"" + service.text("Name", "") + "\" check"),
                 kind,
                 check.text("PortLabel", ""),
-                text(check, "TaskName", service.text("TaskName", "")),
+                check.text("TaskName", service.text("TaskName", "")),
                 request,
                 command,
                 Math.max(CHECK_INTERVAL_MIN_MS, check.timeMs("Interval", 10_000)),
@@ -283,20 +334,15 @@ public final class GroupSettingsReader {
                 restart.flag("IgnoreWarnings", whenAbsent.ignoresWarnings()));
     }
 
-    /** Nomad's command sends every member; those that the job file does not have are empty. */
-    private static String text(ObjectReader owner, String name, String whenEmpty) {
-        String text = owner.text(name, "");
-        return text.isEmpty() ? whenEmpty : text;
-    }
-
-    private static String keyword(ObjectReader owner, String name, String whenEmpty) {
-        String word = owner.keyword(name, "");
-        return word.isEmpty() ? whenEmpty : word;
-    }
-
-    private static int count(ObjectReader owner, String name, int whenZero) {
-        int count = owner.count(name, 0);
-        return count == 0 ? whenZero : count;
+    private int logLimit(ObjectReader logs, String name, int whenAbsent) {
+        int limit = logs.count(name, whenAbsent);
+        if (limit == 0) {
+            add(
+                    Severity.IGNORED,
+                    logs.pathOf(name),
+                    "is 0, so clients take " + whenAbsent + "; to keep no output, disable the logs");
+        }
+        return limit == 0 ? whenAbsent : limit;
     }
 
     private static Map<String, Object> values(Json.Obj object) {

@@ -127,6 +127,20 @@ public final class JobBlocks {
             Part part = whole == null ? null : ofField(whole);
             return part == null ? null : new Part(part.name(), part.kind(), field, part.inner(), "", "");
         }
+
+        /** A path of fields as HCL writes it: {@code template.uid} for {@code Templates[0].Uid}. */
+        String written(String path) {
+            int dot = path.indexOf('.');
+            String step = dot < 0 ? path : path.substring(0, dot);
+            int bracket = step.indexOf('[');
+            Part part = ofField(bracket < 0 ? step : step.substring(0, bracket));
+            if (part == null || dot < 0) {
+                return part == null ? path : part.name();
+            }
+            String rest = path.substring(dot + 1);
+            boolean hasFields = part.kind().isBlock() && part.kind() != Kind.KEYED;
+            return part.name() + "." + (hasFields ? part.innerType().written(rest) : rest);
+        }
     }
 
     private static BlockType type(String name) {

@@ -105,7 +105,7 @@ public final class JobDocumentReader {
         }
         return job == null || !problems.isEmpty()
                 ? new JobReading.Refused(problems.found())
-                : new JobReading.Accepted(job);
+                : new JobReading.Accepted(job, problems.warnings());
     }
 
     /** The job that {@code job} describes, not yet checked by {@code SubmissionRules}; null if it has no id. */

@@ -27,6 +27,7 @@ final class ObjectReader {
     private final Problems problems;
     private final TreeSet<String> taken = new TreeSet<>();
     private final TreeMap<String, ObjectReader> parts = new TreeMap<>();
+    private final List<ObjectReader> items = new ArrayList<>();
 
     /** @param path of the object; ends with a dot unless it is the document itself */
     ObjectReader(Json.Obj object, String path, Problems problems) {
@@ -267,6 +268,7 @@ final class ObjectReader {
                 wrongKind(at, list.items().get(i), "an object");
             }
         }
+        items.addAll(objects);
         return objects;
     }
 
@@ -328,6 +330,24 @@ final class ObjectReader {
             }
         });
         return rest;
+    }
+
+    /** The paths of the fields that were never requested, here and in the objects that were. */
+    List<String> unread() {
+        List<String> unread = new ArrayList<>();
+        object.members().forEach((name, value) -> {
+            if (!taken.contains(name) && !(value instanceof Json.Null)) {
+                unread.add(pathOf(JsonText.printable(name)));
+            }
+        });
+        parts.values().forEach(part -> unread.addAll(part.unread()));
+        items.forEach(item -> unread.addAll(item.unread()));
+        return unread;
+    }
+
+    /** The path of the field {@code name} in the document. */
+    String pathOf(String name) {
+        return path + name;
     }
 
     /** The raw value of {@code name}, marked as read; null if absent. */

@@ -15,6 +15,7 @@ final class Problems {
 
     private final boolean forgiving;
     private final List<DocumentProblem> found = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private Problems(boolean forgiving) {
         this.forgiving = forgiving;
@@ -40,6 +41,17 @@ final class Problems {
         if (found.size() < MAX) {
             found.add(DocumentProblem.at(field, place, breach));
         }
+    }
+
+    /** Records that {@code field} is neither used nor kept; only the first 100 warnings are kept. */
+    void dropped(String field, String reason) {
+        if (warnings.size() < MAX) {
+            warnings.add(field + " has no effect: " + reason);
+        }
+    }
+
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     List<DocumentProblem> found() {

@@ -15,17 +15,23 @@ public final class ContainedPath {
      * part of the path that exists. The last part may be a link itself.
      */
     public static Path of(Path root, String name) throws IOException, ArtifactFault {
+        Path path = byName(root, name);
+        Path existing = path.getParent();
+        while (existing != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+            existing = existing.getParent();
+        }
+        boolean isRoot = path.equals(root.normalize());
+        if (!isRoot && (existing == null || !existing.toRealPath().startsWith(root.toRealPath()))) {
+            throw leaves(name);
+        }
+        return path;
+    }
+
+    /** {@code name} below {@code root}, as far as the name tells: looks at no file. */
+    public static Path byName(Path root, String name) throws ArtifactFault {
         try {
             Path path = root.resolve(name).normalize();
             if (!path.startsWith(root.normalize())) {
-                throw leaves(name);
-            }
-            Path existing = path.getParent();
-            while (existing != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
-                existing = existing.getParent();
-            }
-            boolean isRoot = path.equals(root.normalize());
-            if (!isRoot && (existing == null || !existing.toRealPath().startsWith(root.toRealPath()))) {
                 throw leaves(name);
             }
             return path;

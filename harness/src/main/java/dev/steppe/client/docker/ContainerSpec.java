@@ -62,6 +62,12 @@ record ContainerSpec(String image, boolean isPulled, SortedMap<String, String> c
         return new ContainerSpec(image, isPulled, credentials, body);
     }
 
+    /** The image with its tag or digest. Without either, an engine would fetch all tags. */
+    String exactImage() {
+        boolean isExact = image.contains("@") || image.indexOf(':', image.lastIndexOf('/') + 1) >= 0;
+        return isExact ? image : image + ":latest";
+    }
+
     private static List<String> command(TaskOptions config) throws DriverFault {
         List<String> command = new ArrayList<>();
         String program = config.text("command", "");

@@ -6,9 +6,10 @@ import dev.steppe.client.docker.EngineClient.Refused;
 import dev.steppe.client.docker.EngineClient.Request;
 import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.DriverOption;
 import dev.steppe.client.driver.DriverStatus;
+import dev.steppe.client.driver.DriverValidator;
 import dev.steppe.client.driver.RunningTask;
-import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskOptions;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -23,16 +25,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs containers by the Docker Engine API. Options of the operator: {@code socket}, {@code allow_privileged} and
- * {@code allow_host_volumes}.
- */
-public final class DockerDriver implements TaskDriver {
+/** Runs containers by the Docker Engine API. */
+public final class DockerDriver implements DriverValidator {
     private static final List<Path> SOCKETS =
             List.of(Path.of("/var/run/docker.sock"), Path.of("/run/podman/podman.sock"));
     private static final long ANSWER_MAX_MS = 120_000;
     private static final long PING_MAX_MS = 5_000;
     private static final String CLIENT = "steppe.client";
+    private static final String UNIX = "unix://";
+    private static final DriverContext ALLOWS_ALL =
+            new DriverContext(Path.of("/"), Map.of("allow_privileged", "true", "allow_host_volumes", "true"));
 
     private @Nullable DriverContext context;
     private @Nullable ContainerWatch watch;
@@ -62,7 +64,10 @@ public final class DockerDriver implements TaskDriver {
 
     /** The engine may be installed after the client was started, so its socket is looked for each time. */
     private EngineClient engine() {
-        String socket = context().options().getOrDefault("socket", "");
+        String endpoint = context().options().getOrDefault("endpoint", "");
+        String socket = endpoint.startsWith(UNIX)
+                ? endpoint.substring(UNIX.length())
+                : context().options().getOrDefault("socket", "");
         if (!socket.isEmpty()) {
             return new EngineClient(Path.of(socket));
         }
@@ -134,6 +139,40 @@ public final class DockerDriver implements TaskDriver {
     }
 
     @Override
+    public List<DriverOption> options() {
+        return List.of(
+                new DriverOption(
+                        "endpoint",
+                        "a Unix socket such as unix:///var/run/docker.sock",
+                        value -> value.isEmpty() || value.startsWith(UNIX + "/")),
+                new DriverOption("socket", "a path such as /var/run/docker.sock", value -> !value.contains("://")),
+                DriverOption.flag("allow_privileged"),
+                DriverOption.flag("allow_host_volumes"));
+    }
+
+    @Override
+    public List<String> validate(TaskLaunch launch) throws DriverFault {
+        ContainerSpec spec = ContainerSpec.of(launch, ALLOWS_ALL, Map.of());
+        List<String> warnings = new ArrayList<>();
+        if (!spec.isPulled()
+                && spec.exactImage().endsWith(":latest")
+                && !spec.image().endsWith("}")) {
+            warnings.add("the image \"" + spec.image() + "\" has the tag latest, which a node that has the image does"
+                    + " not pull again; set force_pull, or name a version");
+        }
+        if (!List.of("", "root", "0").contains(launch.user().split(":", -1)[0])) {
+            warnings.add("the user \"" + launch.user() + "\" can neither read /secrets nor write to /local, which"
+                    + " belong to the client's user");
+        }
+        for (TaskOptions logging : launch.config().unread().objects("logging")) {
+            if (logging.values().containsKey("config")) {
+                warnings.add("logging.config has no effect: the block logs says how much output is kept");
+            }
+        }
+        return warnings;
+    }
+
+    @Override
     public RunningTask start(TaskLaunch launch) throws DriverFault {
         ContainerSpec spec = spec(launch);
         String name = containerName(launch.runId());
@@ -181,11 +220,8 @@ public final class DockerDriver implements TaskDriver {
         }
     }
 
-    /** Without a tag, an engine would fetch all of them. */
     private static void pull(EngineClient engine, ContainerSpec spec) throws IOException {
-        String image = spec.image();
-        boolean isExact = image.contains("@") || image.indexOf(':', image.lastIndexOf('/') + 1) >= 0;
-        String path = "/images/create?fromImage=" + EngineClient.encoded(isExact ? image : image + ":latest");
+        String path = "/images/create?fromImage=" + EngineClient.encoded(spec.exactImage());
         Map<String, String> headers = new TreeMap<>();
         if (!spec.credentials().isEmpty()) {
             Map<String, String> registry = new TreeMap<>(spec.credentials());

@@ -58,7 +58,7 @@ public final class TaskOptions {
     public boolean flag(String name, boolean whenAbsent) throws DriverFault {
         String text = text(name, Boolean.toString(whenAbsent));
         if (!text.equals("true") && !text.equals("false")) {
-            throw wrong(name, "true or false");
+            throw wrong(name, "true or false, not \"" + text + "\"");
         }
         return Boolean.parseBoolean(text);
     }
@@ -120,7 +120,7 @@ public final class TaskOptions {
                 && digits.length() <= DIGITS_MAX
                 && digits.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!isNumber) {
-            throw wrong(name, "a whole number from 0");
+            throw wrong(name, "a whole number from 0, not \"" + digits + "\"");
         }
         return Long.parseLong(digits);
     }

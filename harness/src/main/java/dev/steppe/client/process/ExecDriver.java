@@ -2,7 +2,6 @@ package dev.steppe.client.process;
 
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.DriverStatus;
-import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,12 +29,16 @@ public final class ExecDriver extends ProcessDriver {
     }
 
     @Override
-    Invocation invocation(TaskLaunch launch) throws DriverFault {
-        TaskOptions config = launch.config().unread();
+    String user(String wanted) throws DriverFault {
+        return TaskUser.withoutRights(name(), wanted);
+    }
+
+    @Override
+    Invocation invocation(TaskOptions config) throws DriverFault {
         List<String> command = new ArrayList<>(List.of(config.text("command")));
         command.addAll(config.texts("args"));
         boolean isCpuHard = config.flag("cpu_hard_limit", false);
         config.refuseRest(name());
-        return new Invocation(command, TaskUser.withoutRights(name(), launch.user()), true, isCpuHard);
+        return new Invocation(command, true, isCpuHard);
     }
 }

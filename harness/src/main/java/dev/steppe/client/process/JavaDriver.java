@@ -2,7 +2,6 @@ package dev.steppe.client.process;
 
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.DriverStatus;
-import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -69,8 +68,12 @@ public final class JavaDriver extends ProcessDriver {
     }
 
     @Override
-    Invocation invocation(TaskLaunch launch) throws DriverFault {
-        TaskOptions config = launch.config().unread();
+    String user(String wanted) throws DriverFault {
+        return TaskUser.withoutRights(name(), wanted);
+    }
+
+    @Override
+    Invocation invocation(TaskOptions config) throws DriverFault {
         String jar = config.text("jar_path", "");
         String mainClass = config.text("class", "");
         String classPath = config.text("class_path", "");
@@ -86,6 +89,6 @@ public final class JavaDriver extends ProcessDriver {
         command.addAll(config.texts("args"));
         boolean isCpuHard = config.flag("cpu_hard_limit", false);
         config.refuseRest(name());
-        return new Invocation(command, TaskUser.withoutRights(name(), launch.user()), true, isCpuHard);
+        return new Invocation(command, true, isCpuHard);
     }
 }

@@ -3,20 +3,24 @@ package dev.steppe.client.process;
 import dev.steppe.base.Invariant;
 import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.DriverOption;
+import dev.steppe.client.driver.DriverValidator;
 import dev.steppe.client.driver.RunningTask;
-import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.driver.TaskOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the drivers of this package share. They differ in the command, the user and the limits of a task. */
-abstract class ProcessDriver implements TaskDriver {
+abstract class ProcessDriver implements DriverValidator {
     private static final Path CONTROL_GROUPS = Path.of("/sys/fs/cgroup");
 
     private @Nullable DriverContext context;
@@ -24,18 +28,20 @@ abstract class ProcessDriver implements TaskDriver {
     private @Nullable ProcessSupervisor supervisor;
     private @Nullable TaskShim shim;
 
-    /** How the task of {@code launch} is run; refuses what cannot work. */
-    abstract Invocation invocation(TaskLaunch launch) throws DriverFault;
+    /** How a task with this config is run; refuses what cannot work on any node. */
+    abstract Invocation invocation(TaskOptions config) throws DriverFault;
+
+    /** Who runs a task that wants this user, empty for the client's own; refuses what this node does not allow. */
+    abstract String user(String wanted) throws DriverFault;
 
     /**
      * How a task is run.
      *
      * @param command its first word may be a name to be looked up
-     * @param user empty = the client's
      * @param isLimited whether the task has the limits of its launch
      * @param isCpuHard whether idle processors are of no use to it
      */
-    record Invocation(List<String> command, String user, boolean isLimited, boolean isCpuHard) {}
+    record Invocation(List<String> command, boolean isLimited, boolean isCpuHard) {}
 
     @Override
     public final void open(DriverContext given) {
@@ -78,8 +84,44 @@ abstract class ProcessDriver implements TaskDriver {
 
     @Override
     public void check(TaskLaunch launch) throws DriverFault {
-        invocation(launch);
+        user(launch.user());
+        invocation(launch.config().unread());
         VolumeMounts.check(launch);
+    }
+
+    @Override
+    public List<DriverOption> options() {
+        return List.of();
+    }
+
+    @Override
+    public final List<String> validate(TaskLaunch launch) throws DriverFault {
+        Invocation how = invocation(launch.config().unread());
+        if (!how.isLimited()) {
+            return List.of();
+        }
+        if (launch.user().equals("root")) {
+            throw TaskUser.notAsRoot(name());
+        }
+        List<String> texts = new ArrayList<>(how.command());
+        texts.addAll(launch.env().values());
+        return Stream.of("/local", "/secrets", "/alloc")
+                .filter(directory -> texts.stream().anyMatch(text -> names(text, directory)))
+                .map(directory -> "the task names " + directory + ", but the driver " + name() + " gives it no root of"
+                        + " its own; use ${NOMAD_TASK_DIR}, ${NOMAD_SECRETS_DIR} or ${NOMAD_ALLOC_DIR}")
+                .toList();
+    }
+
+    /** Whether {@code text} has an absolute path that begins with {@code directory}. */
+    private static boolean names(String text, String directory) {
+        for (int at = text.indexOf(directory); at >= 0; at = text.indexOf(directory, at + 1)) {
+            int end = at + directory.length();
+            if ((at == 0 || " \n=:,<>'\"".indexOf(text.charAt(at - 1)) >= 0)
+                    && (end == text.length() || "/ \n:,;'\"".indexOf(text.charAt(end)) >= 0)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -89,15 +131,16 @@ abstract class ProcessDriver implements TaskDriver {
 
     @Override
     public final RunningTask start(TaskLaunch launch) throws DriverFault {
-        Invocation how = invocation(launch);
+        String user = user(launch.user());
+        Invocation how = invocation(launch.config().unread());
         try {
             TaskShim starter = shim(); // The first call removes groups that belong to no run.
-            TaskUser.checkAccess(how.user(), launch.directories().task());
-            FileOwner.give(launch.directories(), how.user());
+            TaskUser.checkAccess(user, launch.directories().task());
+            FileOwner.give(launch.directories(), user);
             List<String> command = Programs.resolved(how.command(), launch);
             List<Path> inGroups =
                     groups().create(launch.runId(), how.isLimited() ? launch.limits() : null, how.isCpuHard());
-            return new ProcessTask(starter.start(launch, how.user(), inGroups, command), starter, groups());
+            return new ProcessTask(starter.start(launch, user, inGroups, command), starter, groups());
         } catch (IOException e) {
             throw DriverFault.passing("the task could not be set up: " + e);
         }

@@ -1,8 +1,8 @@
 package dev.steppe.client.process;
 
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.DriverOption;
 import dev.steppe.client.driver.DriverStatus;
-import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,14 +35,23 @@ public final class RawExecDriver extends ProcessDriver {
     }
 
     @Override
-    Invocation invocation(TaskLaunch launch) throws DriverFault {
+    public List<DriverOption> options() {
+        return List.of(DriverOption.flag("enabled"));
+    }
+
+    @Override
+    String user(String wanted) throws DriverFault {
         if (!context().isSet("enabled")) {
             throw DriverFault.lasting("the driver raw_exec is off on this node; its operator can allow it");
         }
-        TaskOptions config = launch.config().unread();
+        return TaskUser.of(wanted, "");
+    }
+
+    @Override
+    Invocation invocation(TaskOptions config) throws DriverFault {
         List<String> command = new ArrayList<>(List.of(config.text("command")));
         command.addAll(config.texts("args"));
         config.refuseRest(name());
-        return new Invocation(command, TaskUser.of(launch.user(), ""), false, false);
+        return new Invocation(command, false, false);
     }
 }

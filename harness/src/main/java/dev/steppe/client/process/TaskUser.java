@@ -49,10 +49,14 @@ final class TaskUser {
     static String withoutRights(String driver, String wanted) throws DriverFault {
         String user = of(wanted, isRoot() ? DEFAULT : "");
         if (isRoot() && user.isEmpty()) {
-            throw DriverFault.lasting(
-                    "the driver " + driver + " runs nothing as root; name another user, or use the driver raw_exec");
+            throw notAsRoot(driver);
         }
         return user;
+    }
+
+    static DriverFault notAsRoot(String driver) {
+        return DriverFault.lasting(
+                "the driver " + driver + " runs nothing as root; name another user, or use the driver raw_exec");
     }
 
     /** Refuses a task whose {@code user} could not enter a directory above its own; empty is the client's user. */

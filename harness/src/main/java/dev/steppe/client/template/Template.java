@@ -35,6 +35,11 @@ public final class Template {
         return new Template(new TemplateParser(ActionScanner.parts(text, left, right)).parse());
     }
 
+    /** What it reads. */
+    public TemplateUses uses() {
+        return new TemplateUses(nodes);
+    }
+
     /** The text with the values of its actions. */
     public String render(Variables variables) throws TemplateFault {
         return render(variables, new WorkBudget(Rendering.STEPS_MAX));

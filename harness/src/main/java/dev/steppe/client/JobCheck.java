@@ -1,0 +1,118 @@
+package dev.steppe.client;
+
+import dev.steppe.agent.json.GroupSettings;
+import dev.steppe.agent.json.GroupSettingsReader;
+import dev.steppe.agent.json.JobFinding;
+import dev.steppe.agent.json.JobFinding.Severity;
+import dev.steppe.client.driver.DriverValidator;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.need.VolumeAsk;
+import dev.steppe.model.job.policy.Migrate;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.NodeNetwork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+
+/**
+ * Finds out before a job is submitted what clients would refuse or ignore in it, with the readers, rules and drivers
+ * that they use themselves. Touches no file, and takes time in proportion to the job. Any thread.
+ */
+public final class JobCheck {
+    private final SortedMap<String, DriverValidator> drivers = DriverValidator.installed();
+
+    /** Knows the drivers on the class path. Tasks of other drivers are checked except for their config. */
+    public JobCheck() {}
+
+    /** All findings, by group and task. */
+    public List<JobFinding> findings(Job job) {
+        List<JobFinding> findings = new ArrayList<>();
+        GroupSettingsReader.inspect(job, findings);
+        for (TaskGroup group : job.groups()) {
+            GroupSettings settings = GroupSettingsReader.inspect(job.type(), group, findings);
+            Findings ofGroup = new Findings(findings, group.name(), "");
+            needs(group, ofGroup);
+            policies(job.type(), group, ofGroup);
+            TaskCheck check = new TaskCheck(job, group);
+            if (group.name().equals(job.groups().get(0).name())) {
+                check.targets("Meta", job.meta(), new Findings(findings, "", ""));
+            }
+            check.targets("Meta", group.meta(), ofGroup);
+            check.services(settings.services(), group.tasks().size() == 1, ofGroup);
+            for (Task task : group.tasks()) {
+                check.task(
+                        task,
+                        Objects.requireNonNull(settings.tasks().get(task.name())),
+                        drivers.get(task.driver()),
+                        new Findings(findings, group.name(), task.name()));
+            }
+        }
+        return findings;
+    }
+
+    /** Adds findings about one job, group or task. */
+    record Findings(List<JobFinding> all, String group, String task) {
+        void add(Severity severity, String field, String message) {
+            all.add(new JobFinding(severity, group, task, field, message));
+        }
+    }
+
+    /** What the scheduler would look for among the nodes, and no client offers. */
+    private static void needs(TaskGroup group, Findings findings) {
+        NetworkAsk network = group.needs().network();
+        if (!network.mode().isEmpty() && !network.mode().equals("host")) {
+            findings.add(
+                    Severity.UNSUPPORTED,
+                    "Networks[0].Mode",
+                    "is " + network.mode() + ", but clients have only the host's network; remove it");
+        }
+        for (NetworkAsk.Port port : network.ports()) {
+            String name = port.hostNetwork();
+            if (!name.isEmpty() && !name.equals(NodeNetwork.DEFAULT_ALIAS) && !name.startsWith("${")) {
+                findings.add(
+                        Severity.UNSUPPORTED,
+                        "Networks[0]." + (port.isStatic() ? "ReservedPorts" : "DynamicPorts") + ".HostNetwork",
+                        "is " + name + ", but clients have only the host network default; remove it");
+            }
+        }
+        for (VolumeAsk volume : group.needs().volumes()) {
+            if (volume.kind() != VolumeAsk.Kind.HOST) {
+                findings.add(
+                        Severity.UNSUPPORTED,
+                        "Volumes." + volume.name(),
+                        "has the type csi, but clients run no CSI plugins; use a host volume");
+            }
+        }
+    }
+
+    /** Fields of the scheduler's own model that it stores, and that nothing acts on in full. */
+    private static void policies(JobType type, TaskGroup group, Findings findings) {
+        String keepsNoData = "only prefers the node of the previous allocation: its data is not carried over";
+        if (group.needs().stickyDisk()) {
+            findings.add(Severity.IGNORED, "EphemeralDisk.Sticky", keepsNoData);
+        }
+        if (group.needs().migrateDisk()) {
+            findings.add(Severity.IGNORED, "EphemeralDisk.Migrate", keepsNoData);
+        }
+        Update update = group.update();
+        if (!type.runsToCompletion() && update.staggerMs() != Update.DEFAULT.staggerMs()) {
+            findings.add(Severity.IGNORED, "Update.Stagger", "has no effect: min_healthy_time paces an update");
+        }
+        Migrate migrate = group.policies().migrate();
+        String byUpdate = "has no effect: the block update says when an allocation is healthy";
+        if (migrate.health() != Migrate.DEFAULT.health()) {
+            findings.add(Severity.IGNORED, "Migrate.HealthCheck", byUpdate);
+        }
+        if (migrate.minHealthyTimeMs() != Migrate.DEFAULT.minHealthyTimeMs()) {
+            findings.add(Severity.IGNORED, "Migrate.MinHealthyTime", byUpdate);
+        }
+        if (migrate.healthyDeadlineMs() != Migrate.DEFAULT.healthyDeadlineMs()) {
+            findings.add(Severity.IGNORED, "Migrate.HealthyDeadline", byUpdate);
+        }
+    }
+}

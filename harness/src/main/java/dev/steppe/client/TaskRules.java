@@ -1,0 +1,125 @@
+package dev.steppe.client;
+
+import dev.steppe.agent.json.GroupSettings;
+import dev.steppe.agent.json.GroupSettings.Artifact;
+import dev.steppe.agent.json.GroupSettings.Mount;
+import dev.steppe.agent.json.GroupSettings.Template;
+import dev.steppe.agent.json.JobFinding.Severity;
+import dev.steppe.client.artifact.ArtifactDownload;
+import dev.steppe.client.artifact.ArtifactFault;
+import dev.steppe.client.artifact.ContainedPath;
+import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.SignalName;
+import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.VolumeAsk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The rules for a task that need neither a node nor a driver. A client applies them before it starts an allocation, and
+ * a server before it accepts a job.
+ */
+final class TaskRules {
+    private TaskRules() {}
+
+    /**
+     * A rule for one field of a task.
+     *
+     * @param severity of its violation
+     */
+    record Rule(String field, Severity severity, Check check) {}
+
+    /** Throws if the rule is violated. Touches no file. */
+    interface Check {
+        void run() throws DriverFault, ArtifactFault;
+    }
+
+    /** @param variables with paths as the machine sees them */
+    static List<Rule> of(
+            TaskGroup group, GroupSettings.Task task, TaskLaunch.Directories directories, TaskVariables variables) {
+        List<Rule> rules = new ArrayList<>();
+        for (int i = 0; i < task.artifacts().size(); i++) {
+            Artifact artifact = task.artifacts().get(i);
+            rules.add(new Rule("Artifacts[" + i + "]", Severity.UNSUPPORTED, () -> {
+                download(artifact, variables);
+                ContainedPath.byName(directories.task(), variables.replaced(artifact.destination()));
+            }));
+        }
+        for (int i = 0; i < task.templates().size(); i++) {
+            Template template = task.templates().get(i);
+            String field = "Templates[" + i + "]";
+            rules.add(new Rule(field, Severity.INVALID, () -> wellFormed(template)));
+            rules.add(new Rule(field, Severity.UNSUPPORTED, () -> {
+                ContainedPath.byName(directories.task(), variables.replaced(template.destination()));
+                if (template.sourcePath().isEmpty()) {
+                    TemplateFiles.parsed(template, template.text());
+                } else {
+                    ContainedPath.byName(directories.task(), variables.replaced(template.sourcePath()));
+                }
+            }));
+        }
+        for (int i = 0; i < task.mounts().size(); i++) {
+            Mount mount = task.mounts().get(i);
+            rules.add(new Rule("VolumeMounts[" + i + "].Volume", Severity.INVALID, () -> volume(group, mount)));
+        }
+        if (!task.killSignal().isEmpty()) {
+            rules.add(new Rule("KillSignal", Severity.INVALID, () -> SignalName.bare(task.killSignal())));
+        }
+        if (!task.payloadFile().isEmpty()) {
+            rules.add(new Rule(
+                    "DispatchPayload.File",
+                    Severity.UNSUPPORTED,
+                    () -> ContainedPath.byName(directories.local(), task.payloadFile())));
+        }
+        return rules;
+    }
+
+    private static void wellFormed(Template template) throws DriverFault {
+        if (template.destination().isEmpty()) {
+            throw DriverFault.lasting("a template lacks DestPath, its destination; name a file in local/");
+        }
+        TemplateFiles.permissions(template);
+        if (template.change().mode().equals("signal")) {
+            SignalName.bare(template.change().signal());
+        }
+    }
+
+    /** The download that an artifact describes, not yet begun. */
+    static ArtifactDownload download(Artifact artifact, TaskVariables variables) throws ArtifactFault {
+        Map<String, String> options = new TreeMap<>();
+        artifact.options().forEach((name, value) -> options.put(name, variables.replaced(value)));
+        Map<String, String> headers = new TreeMap<>();
+        artifact.headers().forEach((name, value) -> headers.put(name, variables.replaced(value)));
+        return ArtifactDownload.of(
+                variables.replaced(artifact.source()),
+                variables.replaced(artifact.destination()),
+                artifact.mode(),
+                options,
+                headers);
+    }
+
+    /** The volume of the group that a task mounts. */
+    static VolumeAsk volume(TaskGroup group, Mount mount) throws DriverFault {
+        return group.needs().volumes().stream()
+                .filter(volume -> volume.name().equals(mount.volume()))
+                .findFirst()
+                .orElseThrow(() -> DriverFault.lasting("the task mounts the volume \"" + mount.volume()
+                        + "\", which its group does not have; add it to the group"));
+    }
+
+    /** Refuses the path of a variable that is not among those of the task, its group, its job, or all jobs. */
+    static void readable(Job job, String group, String task, String path) throws DriverFault {
+        String parent = job.lineage().parentId();
+        String ofJob = "nomad/jobs/" + (parent.isEmpty() ? job.key().id() : parent);
+        String ofGroup = ofJob + "/" + group;
+        List<String> readable = List.of("nomad/jobs", ofJob, ofGroup, ofGroup + "/" + task);
+        if (!readable.contains(path)) {
+            throw DriverFault.lasting("a template reads variable " + path + ", but task " + task + " may only read "
+                    + String.join(", ", readable));
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.steppe.client.template;
+
+import dev.steppe.client.template.Node.Expression;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** What the text of a template tells about its inputs, without rendering it. */
+public final class TemplateUses {
+    private final List<Call> calls = new ArrayList<>();
+    private final SortedSet<String> fields = new TreeSet<>();
+
+    /**
+     * A call whose first argument is a literal text.
+     *
+     * @param isConditional whether it stands in a branch or loop, so that a rendering may skip it
+     */
+    public record Call(String function, String argument, boolean isConditional) {}
+
+    TemplateUses(List<Node> nodes) {
+        visit(nodes, false);
+    }
+
+    /** The calls of these functions, in the order of the text. */
+    public List<Call> callsOf(String... functions) {
+        List<String> names = List.of(functions);
+        return calls.stream().filter(call -> names.contains(call.function())).toList();
+    }
+
+    /** Whether it asks some value for the field {@code name}. */
+    public boolean readsField(String name) {
+        return fields.contains(name);
+    }
+
+    private void visit(List<Node> nodes, boolean isConditional) {
+        for (Node node : nodes) {
+            if (node instanceof Node.Output output) {
+                visit(output.pipeline().value(), isConditional);
+            } else if (node instanceof Node.Choice choice) {
+                visit(choice.condition().value(), isConditional);
+                visit(choice.then(), true);
+                visit(choice.otherwise(), true);
+            } else if (node instanceof Node.Loop loop) {
+                visit(loop.elements().value(), isConditional);
+                visit(loop.body(), true);
+                visit(loop.whenEmpty(), true);
+            }
+        }
+    }
+
+    private void visit(Expression expression, boolean isConditional) {
+        if (expression instanceof Expression.Member member) {
+            fields.add(member.name());
+            visit(member.of(), isConditional);
+        } else if (expression instanceof Expression.Call call
+                && !call.arguments().isEmpty()) {
+            if (call.arguments().get(0) instanceof Expression.Constant first && first.value() instanceof String text) {
+                calls.add(new Call(call.function(), text, isConditional));
+            }
+            boolean mayStop = call.function().equals("and") || call.function().equals("or");
+            call.arguments().forEach(argument -> visit(argument, isConditional || mayStop));
+        }
+    }
+}

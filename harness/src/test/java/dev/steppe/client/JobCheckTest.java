@@ -1,0 +1,145 @@
+package dev.steppe.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.agent.json.JobFinding;
+import dev.steppe.agent.json.JobFinding.Severity;
+import dev.steppe.hcl.Functions;
+import dev.steppe.jobfile.JobFileReader;
+import dev.steppe.jobfile.JobFileReading;
+import dev.steppe.jobfile.JobVariables;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class JobCheckTest {
+    private static final JobCheck CHECK = new JobCheck();
+    private static final String EXEC = "driver = \"exec\"; config { command = \"/bin/true\" }";
+
+    private static List<JobFinding> findings(String file) {
+        JobFileReading reading = JobFileReader.read(
+                "job", file.getBytes(StandardCharsets.UTF_8), JobVariables.NONE, Functions.withoutFiles());
+        return CHECK.findings(assertInstanceOf(JobFileReading.Accepted.class, reading, reading.toString())
+                .job());
+    }
+
+    /** Lines of a group and of its task, in which a semicolon stands for a line break. */
+    private static List<JobFinding> findings(String group, String task) {
+        String driver = task.contains("driver =") ? "" : EXEC;
+        return findings("job \"j\" {;group \"g\" {;%s;task \"t\" {;%s;%s;};};}"
+                .formatted(group, driver, task)
+                .replace(';', '\n'));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
+            INVALID     | restart.mode (RestartPolicy.Mode) is sometimes | restart { mode = "sometimes" } | ''
+            INVALID     | service.check.type (Services[0].Checks[0].Type) is htpp | service {; port = "80"; check { type = "htpp" }; } | ''
+            INVALID     | template.change_mode | '' | template {; destination = "a"; change_mode = "reload"; }
+            INVALID     | permissions "rw" | '' | template {; destination = "a"; perms = "rw"; }
+            INVALID     | lacks DestPath | '' | template { data = "a" }
+            INVALID     | the volume "data", which its group | '' | volume_mount {; volume = "data"; destination = "/d"; }
+            INVALID     | no signal "SIGNOPE" | '' | kill_signal = "SIGNOPE"
+            INVALID     | check.command | '' | service {; check { type = "script" }; }
+            UNSUPPORTED | is grpc | service {; port = "80"; check { type = "grpc" }; } | ''
+            UNSUPPORTED | "web", so the check can never pass | service {; port = "web"; check { type = "tcp" }; } | ''
+            UNSUPPORTED | service.connect | service {; connect {; sidecar_service {}; }; } | ''
+            UNSUPPORTED | task "t": vault needs Vault | '' | vault {}
+            UNSUPPORTED | identity.file | '' | identity { file = true }
+            UNSUPPORTED | network.mode | network { mode = "bridge" } | ''
+            UNSUPPORTED | port.host_network | network {; port "a" { host_network = "vpn" }; } | ''
+            UNSUPPORTED | no CSI | volume "v" {; type = "csi"; source = "v"; } | ''
+            UNSUPPORTED | no option "work_dir" | '' | driver = "exec"; config {; command = "a"; work_dir = "/"; }
+            UNSUPPORTED | lacks "command" | '' | driver = "raw_exec"
+            UNSUPPORTED | either "jar_path" or "class" | '' | driver = "java"
+            UNSUPPORTED | nothing as root | '' | user = "root"
+            UNSUPPORTED | no option "imgae" | '' | driver = "docker"; config {; image = "a:1"; imgae = "b"; }
+            UNSUPPORTED | the port "http" | '' | driver = "docker"; config {; image = "a:1"; ports = ["http"]; }
+            UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ if }}"; }
+            UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ key `k` }}"; }
+            UNSUPPORTED | leads out | '' | template { destination = "${NOMAD_ALLOC_DIR}/a" }
+            UNSUPPORTED | reads variable db | '' | template {; destination = "a"; data = "{{ nomadVar `db` }}"; }
+            UNSUPPORTED | may not be executed | '' | driver = "exec"; config { command = "local/a" }; template { destination = "local/a" }
+            UNSUPPORTED | cannot be fetched | '' | artifact { source = "git::https://example.com/a" }
+            UNSUPPORTED | cannot be fetched | '' | artifact { source = "s3://${meta.bucket}/a" }
+            IGNORED     | "web" is not registered in Consul | service { name = "web" } | ''
+            IGNORED     | "web" is not registered in any catalog | service {; name = "web"; provider = "nomad"; } | ''
+            IGNORED     | service.tags (Services[0].Tags) has no effect | service { tags = ["a"] } | ''
+            IGNORED     | check.address_mode | service {; port = "80"; check {; type = "tcp"; address_mode = "driver"; }; } | ''
+            IGNORED     | header.Host | service {; port = "80"; check {; type = "http"; header { Host = ["a"] }; }; } | ''
+            IGNORED     | network.dns (Networks[0].DNS) has no effect | network {; dns { servers = ["192.0.2.1"] }; } | ''
+            IGNORED     | ephemeral_disk.sticky | ephemeral_disk { sticky = true } | ''
+            IGNORED     | update.stagger | update { stagger = "1s" } | ''
+            IGNORED     | migrate.min_healthy_time | migrate { min_healthy_time = "1s" } | ''
+            IGNORED     | restart.render_templates | restart { render_templates = true } | ''
+            IGNORED     | action (Actions) has no effect | '' | action "a" { command = "b" }
+            IGNORED     | template.uid | '' | template {; destination = "a"; uid = 0; }
+            IGNORED     | logs.max_files | '' | logs { max_files = 0 }
+            IGNORED     | reads .Tuples | '' | template {; destination = "a"; data = "{{ (nomadVar `nomad/jobs`).Tuples }}"; }
+            IGNORED     | uses attr.consul.version | '' | template {; destination = "a"; data = "{{ env `attr.consul.version` }}"; }
+            IGNORED     | uses attr.platform.aws.ami-id | '' | env { A = "${attr.platform.aws.ami-id}" }
+            IGNORED     | uses NOMAD_PORT_htpp | '' | env { A = "${NOMAD_PORT_htpp}" }
+            IGNORED     | api.sock | '' | env { A = "unix://${NOMAD_SECRETS_DIR}/api.sock" }
+            IGNORED     | looks up services | '' | env { A = "db.service.consul" }
+            IGNORED     | the task names /local | '' | env { A = "/local/a" }
+            IGNORED     | tag latest | '' | driver = "docker"; config { image = "localhost:5000/a" }
+            IGNORED     | neither read /secrets | '' | driver = "docker"; user = "app"; config { image = "a:1" }
+            IGNORED     | only be checked on a node | '' | driver = "docker"; config {; image = "a:1"; shm_size = "${meta.shm}"; }
+            """)
+    void namesTheField(Severity severity, String expected, String group, String task) {
+        List<JobFinding> findings = findings(group, task);
+        assertTrue(
+                findings.stream()
+                        .anyMatch(finding ->
+                                finding.severity() == severity && finding.text().contains(expected)),
+                findings.stream().map(JobFinding::text).toList().toString());
+        assertEquals(
+                List.of(),
+                findings.stream()
+                        .filter(finding -> finding.severity().compareTo(severity) < 0)
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
+            restart { attempts = 0 }; consul {} | logs { max_files = 3 }; identity {}
+            '' | driver = "plugin"; config { anything = 1 }
+            '' | driver = "docker"; config {; image = "a:1"; privileged = true; volumes = ["/etc:/etc"]; }
+            '' | artifact {; source = "https://${meta.host}/${attr.cpu.arch}.zip"; options { checksum = "sha256:${meta.sum}" }; }
+            '' | template {; destination = "${NOMAD_SECRETS_DIR}/a"; data = "{{ nomadVar `nomad/jobs/j/g/t` }}"; }
+            network {; port "a-b" {}; } | env {; A = "/usr/local/${NOMAD_PORT_a-b}"; B = "${NOMAD_MEMORY_LIMIT}"; }
+            """)
+    void findsNothingInWhatWorks(String group, String task) {
+        assertEquals(List.of(), findings(group, task));
+    }
+
+    @Test
+    void warnsOfFieldsThatNoTableKnows() {
+        assertEquals(
+                List.of(
+                        "Colour has no effect: neither servers nor clients read it",
+                        "group \"g\", task \"t\": logs.Sink (LogConfig.Sink) has no effect: neither servers nor clients read it"),
+                findings("""
+                        {"ID": "j", "Colour": "red", "TaskGroups": [{"Name": "g",
+                          "Tasks": [{"Name": "t", "Driver": "plugin", "LogConfig": {"Sink": "syslog"}}]}]}
+                        """).stream().map(JobFinding::text).toList());
+    }
+
+    @Test
+    void clientsCanRunTheExamples() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("examples"))) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".nomad.hcl")).toList()) {
+                assertEquals(List.of(), findings(Files.readString(file)), file.toString());
+            }
+        }
+    }
+}
