@@ -2,7 +2,6 @@ package dev.steppe.fsm;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -196,11 +195,6 @@ final class EntryTx {
     @Nullable
     Deployment pendingOf(StagedSpec staged) {
         return state.deployment(staged.deploymentId());
-    }
-
-    /** A refusal, which changes nothing. */
-    CommandOutcome refused(Code code, String sentence) {
-        return new CommandOutcome.Refused(index, code, sentence);
     }
 
     /** A refusal, which changes nothing; see {@link Refusal#of}. */

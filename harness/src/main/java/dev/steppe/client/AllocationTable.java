@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.agent.api.PublicIds;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationStore.Stored;
 import dev.steppe.client.driver.RunningTask;
@@ -111,7 +112,10 @@ final class AllocationTable {
         try {
             store.save(allocation);
         } catch (IOException e) {
-            LOG.log(Level.ERROR, "allocation " + allocation.id() + " cannot be stored; a restarted client loses it", e);
+            LOG.log(
+                    Level.ERROR,
+                    "allocation " + publicId(allocation.id()) + " cannot be stored; a restarted client loses it",
+                    e);
         }
         if (known != null) {
             known.update(allocation);
@@ -219,7 +223,10 @@ final class AllocationTable {
             try {
                 store.save(allocation, now.progress);
             } catch (IOException e) {
-                LOG.log(Level.WARNING, "the progress of allocation " + allocation.id() + " cannot be stored", e);
+                LOG.log(
+                        Level.WARNING,
+                        "the progress of allocation " + publicId(allocation.id()) + " cannot be stored",
+                        e);
             }
         }
         reported.put(allocation.id(), now);
@@ -238,7 +245,7 @@ final class AllocationTable {
         try {
             store.delete(id.toString());
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "the record of allocation " + id + " cannot be deleted", e);
+            LOG.log(Level.WARNING, "the record of allocation " + publicId(id) + " cannot be deleted", e);
         }
         parts.workers().execute(() -> FileTree.delete(directory.resolve(id.toString())));
     }
@@ -344,6 +351,10 @@ final class AllocationTable {
         String name = chosen(id, task).get(0).name();
         return new TaskLog(
                 directories(runner).log(name, isError), runner.logMaxBytes().getOrDefault(name, 0L));
+    }
+
+    private String publicId(AllocationId id) {
+        return new PublicIds(parts.config().region()).text(id);
     }
 
     AllocationFiles files(AllocationId id) throws OperatingFault {

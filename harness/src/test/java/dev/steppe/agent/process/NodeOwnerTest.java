@@ -2,6 +2,7 @@ package dev.steppe.agent.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.json.JobDocumentReader;
@@ -30,6 +31,7 @@ import dev.steppe.transport.tcp.TcpTransport;
 import dev.steppe.transport.tls.TlsConfig;
 import dev.steppe.transport.tls.TlsCredentials;
 import dev.steppe.waiting.Eventually;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,14 +136,14 @@ final class NodeOwnerTest {
         return id -> new GatewayMessage.Propose(id, new Command.RegisterNodes(List.of(node)));
     }
 
-    private AgentProcess server(int rpcPort, int httpPort) throws Exception {
+    private AgentProcess server(int rpcPort, int httpPort, String more) throws Exception {
         CertificateAuthority authority = CertificateAuthority.in(directory);
         List<String> hosts = List.of("localhost", "127.0.0.1");
         authority.issue("server", new Names("sched://steppe/global/server/1", hosts), 1);
         authority.issue("client-1", new Names("sched://steppe/global/client/1", hosts), 1);
         authority.issue("client-2", new Names("sched://steppe/global/client/2", hosts), 1);
         authority.issue("operator", new Names("", hosts), 1);
-        Path file = Files.writeString(directory.resolve("server.hcl"), """
+        return start("server", """
                 data_dir = "DIR/data"
                 ports { http = %d }
                 server {
@@ -153,8 +155,13 @@ final class NodeOwnerTest {
                   cert_file = "DIR/server.pem"
                   key_file  = "DIR/server-key.pem"
                 }
-                """.formatted(httpPort, rpcPort)
-                .replace("DIR", directory.toString()));
+                %s
+                """.formatted(httpPort, rpcPort, more));
+    }
+
+    private AgentProcess start(String name, String configuration) throws Exception {
+        Path file =
+                Files.writeString(directory.resolve(name + ".hcl"), configuration.replace("DIR", directory.toString()));
         return AgentProcess.start(
                 AgentConfigReader.read(List.of(file), Map.of(), Map.of()).config(), world);
     }
@@ -185,7 +192,7 @@ final class NodeOwnerTest {
         List<Integer> ports = LoopbackPorts.draw(2);
         String address = "127.0.0.1:" + (ports.get(1) + 1);
         Map<String, String> ofFirst = Map.of(Node.CLIENT_ATTRIBUTE, "1");
-        try (AgentProcess serving = server(ports.get(1), ports.get(0));
+        try (AgentProcess serving = server(ports.get(1), ports.get(0), "");
                 Machine first = new Machine(1, address);
                 Machine second = new Machine(2, address)) {
             assertInstanceOf(GatewayMessage.Accepted.class, first.ask(register("n1", ofFirst)), serving.address());
@@ -215,6 +222,42 @@ final class NodeOwnerTest {
             assertInstanceOf(
                     GatewayMessage.Renewed.class, first.ask(id -> new GatewayMessage.Renew(id, List.of("old"))));
             second.assertRefused(RefusalCode.NODE_OF_OTHER_CLIENT, id -> new GatewayMessage.Renew(id, List.of("old")));
+        }
+    }
+
+    @Test
+    void aClientAtTheAddressOfAnotherRegionGetsNoRequests() throws Exception {
+        List<Integer> ports = LoopbackPorts.draw(4);
+        String west = """
+                other_region "west" {
+                  members = { "1" = "127.0.0.1:%d" }
+                  http = "127.0.0.1:%d"
+                }
+                """.formatted(ports.get(2), ports.get(3));
+        try (AgentProcess serving = server(ports.get(1), ports.get(0), west);
+                AgentProcess client = start("client", """
+                        data_dir = "DIR/client"
+                        ports { http = %d }
+                        client {
+                          enabled = true
+                          servers = ["127.0.0.1:%d"]
+                        }
+                        tls {
+                          ca_file   = "DIR/ca.pem"
+                          cert_file = "DIR/client-1.pem"
+                          key_file  = "DIR/client-1-key.pem"
+                        }
+                        """.formatted(ports.get(3), ports.get(1) + 1))) {
+            HttpResponse<String> forwarded =
+                    new OperatorClient(serving.address(), directory, "operator").get("/v1/jobs?region=west");
+            assertEquals(502, forwarded.statusCode());
+            assertTrue(forwarded.body().endsWith("that may answer this request"), forwarded.body());
+
+            for (String holder : List.of("client-1", "client-2")) {
+                OperatorClient asNode = new OperatorClient(client.address(), directory, holder);
+                assertEquals(403, asNode.get("/v1/client/stats").statusCode());
+                assertEquals(403, asNode.get("/v1/jobs?region=global").statusCode());
+            }
         }
     }
 }

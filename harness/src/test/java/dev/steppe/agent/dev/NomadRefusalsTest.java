@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Refusals have the statuses and words that Nomad 1.11.3 answered, and messages have ids that can be looked up. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-final class RefusalResponseTest {
+final class NomadRefusalsTest {
     private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
     private static final int ID_LENGTH = 36;
     private static final String UNKNOWN_ID = "11111111-2222-3333-4444-555555555555";
