@@ -20,9 +20,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills processes with SIGKILL while they write to the archive. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ArchiveKillTest {
     private static final int KILLS = 2;
     /** Afterwards enough rows are written to touch the whole file, so that any lock left behind would be found. */

@@ -19,6 +19,7 @@ import dev.steppe.raft.recovery.BackupVerdict;
 import dev.steppe.raft.recovery.LogBackup;
 import dev.steppe.runtime.IdleChoice;
 import dev.steppe.runtime.ThreadLayout;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,12 +27,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Allocations that are collected by a whole engine, and their lookup after restarts. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class CollectedRowsTest {
     private static final HistoryLimits HISTORY = new HistoryLimits(1_000, 0);
     private static final int JOBS = 8;
@@ -96,9 +98,8 @@ final class CollectedRowsTest {
             ServerFixture.drive(engine, engine.stop(key));
             ServerFixture.drive(engine, engine.settled(key));
             assertTrue(engine.collect());
-            while (!engine.view().allocations(key).isEmpty()) {
-                engine.doWork();
-            }
+            ServerFixture.driveUntil(
+                    engine::doWork, () -> engine.view().allocations(key).isEmpty());
             assertEquals(COUNT, running.size());
             for (Allocation one : running) {
                 assertEquals(
@@ -132,10 +133,10 @@ final class CollectedRowsTest {
         engine.stop(key).join();
         engine.settled(key).join();
         List<Allocation> ended = engine.view().allocations(key);
-        while (!engine.view().allocations(key).isEmpty()) {
+        Eventually.equal(List.of(), () -> {
             assertTrue(engine.collect());
-            LockSupport.parkNanos(1_000_000);
-        }
+            return engine.view().allocations(key);
+        });
         return ended;
     }
 

@@ -2,6 +2,7 @@ package dev.steppe.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,40 +23,48 @@ import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class EmbeddedEngineTest {
     private static final JobKey KEY = JobKey.of("hello");
 
     @TempDir
     private Path directory;
 
-    private static Set<String> steppeThreads() {
-        return Thread.getAllStackTraces().keySet().stream()
+    private static Set<Thread> threads() {
+        return Thread.getAllStackTraces().keySet();
+    }
+
+    /** Threads of earlier tests may end at any time, so only those that are not among {@code before} count. */
+    private static List<String> steppeThreadsSince(Set<Thread> before) {
+        return threads().stream()
+                .filter(thread -> !before.contains(thread))
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("steppe"))
-                .collect(Collectors.toSet());
+                .toList();
     }
 
     @Test
     void invokedStartsNoThread() throws Exception {
-        Set<String> before = steppeThreads();
+        Set<Thread> before = threads();
         try (Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED))) {
             ServerFixture.drive(engine, engine.register(ServerFixture.node("n1")));
             ServerFixture.drive(engine, engine.submit(ServerFixture.job(KEY, 3)));
             Placements placements = ServerFixture.drive(engine, engine.settled(KEY));
             assertEquals(3, placements.running().size());
-            assertEquals(before, steppeThreads());
+            assertEquals(List.of(), steppeThreadsSince(before));
         }
     }
 
@@ -64,12 +73,12 @@ final class EmbeddedEngineTest {
             value = EngineThreads.class,
             names = {"DEDICATED", "SHARED"})
     void closeEndsEveryThread(EngineThreads threads) throws Exception {
-        Set<String> before = steppeThreads();
+        Set<Thread> before = threads();
         try (Engine engine = Engine.open(EngineConfig.in(directory).with(threads))) {
             assertEquals(3, ServerFixture.placeThree(engine, KEY).running().size());
-            assertTrue(steppeThreads().size() > before.size(), "it has threads of its own");
+            assertNotEquals(List.of(), steppeThreadsSince(before), "it has threads of its own");
         }
-        assertEquals(before, steppeThreads());
+        assertEquals(List.of(), steppeThreadsSince(before));
     }
 
     @Test
@@ -94,7 +103,9 @@ final class EmbeddedEngineTest {
                                         allocation.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY)))
                         .join();
             }
-            await(() -> engine.view().deployments(KEY).get(0).status() == DeploymentStatus.SUCCESSFUL);
+            Eventually.equal(
+                    DeploymentStatus.SUCCESSFUL,
+                    () -> engine.view().deployments(KEY).get(0).status());
             assertTrue(engine.view().job(KEY).orElseThrow().stable());
         }
     }
@@ -141,12 +152,11 @@ final class EmbeddedEngineTest {
                                         allocation.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY)))
                         .join();
             }
-            await(() -> engine.view().job(KEY).orElseThrow().stable());
+            Eventually.value(() -> engine.view().job(KEY).orElseThrow(), job -> job.stable());
             Constraint inPlace = new Constraint("${node.datacenter}", Constraint.Operator.EQUAL, "dc1");
             engine.submit(ServerFixture.job(KEY, 3).withConstraints(List.of(inPlace)))
                     .join();
-            await(() -> engine.view().job(KEY).orElseThrow().version() == 1
-                    && engine.view().job(KEY).orElseThrow().stable());
+            Eventually.value(() -> engine.view().job(KEY).orElseThrow(), job -> job.version() == 1 && job.stable());
             assertEquals(3, engine.settled(KEY).join().running().size());
         }
     }
@@ -171,9 +181,8 @@ final class EmbeddedEngineTest {
             assertInstanceOf(EngineAnswer.Accepted.class, engine.heartbeat("n1"));
             ServerFixture.drive(engine, engine.down("n1"));
             assertTrue(engine.collect());
-            while (engine.view().node("n1").isPresent()) {
-                engine.doWork();
-            }
+            ServerFixture.driveUntil(
+                    engine::doWork, () -> engine.view().node("n1").isEmpty());
             assertEquals(
                     new EngineAnswer.Refused("node n1 is not registered; register it again"), engine.heartbeat("n1"));
             CompletableFuture<EngineAnswer> registered = engine.register(ServerFixture.node("n1"));
@@ -215,7 +224,7 @@ final class EmbeddedEngineTest {
             assertEquals(1, placements.failures().get(0).unplacedCount());
             assertEquals(1, placements.failures().get(0).reasons().get("cpu"));
             engine.register(ServerFixture.node("n2")).join(); // New capacity wakes the blocked evaluation.
-            await(() -> engine.settled(KEY).join().running().size() == 9);
+            Eventually.equal(9, () -> engine.settled(KEY).join().running().size());
         }
     }
 
@@ -226,18 +235,6 @@ final class EmbeddedEngineTest {
             EngineAnswer.Refused refused = assertInstanceOf(EngineAnswer.Refused.class, answer);
             assertTrue(refused.sentence().contains("other"), refused.sentence());
             assertTrue(engine.view().job(KEY).isEmpty());
-        }
-    }
-
-    private interface Condition {
-        boolean holds();
-    }
-
-    private static void await(Condition condition) {
-        long untilNs = System.nanoTime() + 60_000_000_000L;
-        while (!condition.holds()) {
-            assertTrue(System.nanoTime() < untilNs, "waited in vain");
-            Thread.onSpinWait();
         }
     }
 }

@@ -40,11 +40,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A fault ends the engine in which it occurred, and nothing else in the embedder's process. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class EngineFaultTest {
     private static final JobKey KEY = JobKey.of("hello");
 
@@ -315,9 +317,7 @@ final class EngineFaultTest {
         interrupting.start();
         for (int i = 0; i < 100; i++) {
             CompletableFuture<EngineAnswer> answer = engine.submit(ServerFixture.job(JobKey.of("j" + i), 1));
-            while (!answer.isDone()) {
-                engine.doWork();
-            }
+            ServerFixture.driveUntil(engine::doWork, answer::isDone);
             assertInstanceOf(EngineAnswer.Accepted.class, answer.getNow(null));
         }
         assertTrue(Thread.currentThread().isInterrupted(), "it is its owner's to see");

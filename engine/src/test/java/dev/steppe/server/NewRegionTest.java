@@ -1,6 +1,7 @@
 package dev.steppe.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
@@ -10,6 +11,7 @@ import dev.steppe.state.StateView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,14 +25,10 @@ final class NewRegionTest {
         ServerWorld world = ServerWorld.real().with(null, views::add);
         try (RegionServer server = ServerFixture.server(directory, ThreadLayout.INVOKED, world)) {
             Command register = new Command.RegisterNodes(List.of(ServerFixture.node("n1")));
-            GatewayMessage.Answer[] answer = {new GatewayMessage.NotLeader(1, -1)};
-            while (!(answer[0] instanceof GatewayMessage.Accepted)) {
-                if (answer[0] instanceof GatewayMessage.NotLeader) {
-                    answer[0] = new GatewayMessage.Busy(1);
-                    server.ask(new GatewayMessage.Propose(1, register), given -> answer[0] = given);
-                }
-                server.doWork();
-            }
+            CompletableFuture<GatewayMessage.Answer> answer =
+                    server.request(id -> new GatewayMessage.Propose(id, register));
+            ServerFixture.driveUntil(server::doWork, answer::isDone);
+            assertInstanceOf(GatewayMessage.Accepted.class, answer.join());
         }
         StateView first =
                 views.stream().filter(view -> view.nodeCount() > 0).findFirst().orElseThrow();

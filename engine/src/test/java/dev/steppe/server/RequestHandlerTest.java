@@ -69,9 +69,7 @@ final class RequestHandlerTest {
     private Answer answer(Ask ask, boolean remote) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(ask, remote, answer::complete)));
-        while (!answer.isDone()) {
-            server.doWork();
-        }
+        ServerFixture.driveUntil(server::doWork, answer::isDone);
         return answer.join();
     }
 
@@ -127,9 +125,7 @@ final class RequestHandlerTest {
         answers.add(post(
                 new GatewayMessage.Submit(60, ServerFixture.job(first, 2).withPriority(70), Command.ANY_INDEX, 0)));
         answers.add(post(new GatewayMessage.Propose(61, new Command.StopJob(JobKey.of("job-59")))));
-        while (!answers.stream().allMatch(CompletableFuture::isDone)) {
-            server.doWork();
-        }
+        ServerFixture.driveUntil(server::doWork, () -> answers.stream().allMatch(CompletableFuture::isDone));
         for (int i = 0; i < answers.size(); i++) {
             Class<? extends Answer> expected =
                     i == 7 || i == 8 ? GatewayMessage.Refused.class : GatewayMessage.Accepted.class;
@@ -248,9 +244,8 @@ final class RequestHandlerTest {
         GroupNeeds needs = new GroupNeeds(network, List.of(), false, false);
         Job job = Job.of(KEY.id(), group.with(group.preferences(), group.policies(), needs));
         answer(new GatewayMessage.Submit(20, job, Command.ANY_INDEX, 0), true);
-        while (server.view().allocationsOfJob(KEY).isEmpty()) {
-            server.doWork();
-        }
+        ServerFixture.driveUntil(
+                server::doWork, () -> !server.view().allocationsOfJob(KEY).isEmpty());
         GatewayMessage.Assigned assigned = assertInstanceOf(
                 GatewayMessage.Assigned.class, answer(new GatewayMessage.Sync(21, List.of("n1")), true));
         Held.Port port = assigned.assignments().get(0).held().ports().get(0);
@@ -296,9 +291,7 @@ final class RequestHandlerTest {
             Ask ask = new GatewayMessage.Propose(i, report);
             assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(ask, true, answer::complete)));
         }
-        while (!answers.stream().allMatch(CompletableFuture::isDone)) {
-            server.doWork();
-        }
+        ServerFixture.driveUntil(server::doWork, () -> answers.stream().allMatch(CompletableFuture::isDone));
         assertEquals(
                 new GatewayMessage.Refused(0, "node n9 does not exist"),
                 answers.remove(0).join());
@@ -362,9 +355,7 @@ final class RequestHandlerTest {
         assertTrue(server.post(new LeaderMessage.Request(register, true, registered::complete)));
         Ask beat = new GatewayMessage.Beat(26, List.of("n2"));
         assertTrue(server.post(new LeaderMessage.Request(beat, true, heard::complete)));
-        while (!registered.isDone()) {
-            server.doWork();
-        }
+        ServerFixture.driveUntil(server::doWork, registered::isDone);
         assertInstanceOf(GatewayMessage.Accepted.class, heard.join());
         assertInstanceOf(GatewayMessage.Accepted.class, answer(new GatewayMessage.Beat(27, List.of("n2")), true));
     }
@@ -402,9 +393,7 @@ final class RequestHandlerTest {
     private Answer answer(Ask ask, long clientId) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(ask, true, clientId, answer::complete)));
-        while (!answer.isDone()) {
-            server.doWork();
-        }
+        ServerFixture.driveUntil(server::doWork, answer::isDone);
         return answer.join();
     }
 

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** Servers, nodes and jobs for tests. */
 public final class ServerFixture {
@@ -53,9 +54,7 @@ public final class ServerFixture {
 
     /** Drives an invoked server until it leads, and sends it a message; false is back-pressure. */
     static boolean postOnceLed(RegionServer server, LeaderMessage.External message) {
-        while (!server.hasLed()) {
-            server.doWork();
-        }
+        driveUntil(server::doWork, server::hasLed);
         return server.post(message);
     }
 
@@ -94,12 +93,17 @@ public final class ServerFixture {
 
     /** Runs an invoked engine until {@code future} is done. */
     public static <T> T drive(Engine engine, CompletableFuture<T> future) {
-        for (int round = 0; !future.isDone(); round++) {
-            engine.doWork();
+        driveUntil(engine::doWork, future::isDone);
+        return future.join();
+    }
+
+    /** Runs the duty cycle of an invoked server or engine until {@code condition} holds, but not for ever. */
+    public static void driveUntil(Runnable dutyCycle, BooleanSupplier condition) {
+        for (int round = 0; !condition.getAsBoolean(); round++) {
+            dutyCycle.run();
             if (round > 50_000_000) {
                 throw new AssertionError("not done after " + round + " rounds");
             }
         }
-        return future.join();
     }
 }

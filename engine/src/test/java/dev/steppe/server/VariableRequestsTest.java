@@ -60,9 +60,7 @@ final class VariableRequestsTest {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         assertTrue(ServerFixture.postOnceLed(
                 server, new LeaderMessage.Request(ask, clientId != 0, clientId, answer::complete)));
-        while (!answer.isDone()) {
-            server.doWork();
-        }
+        ServerFixture.driveUntil(server::doWork, answer::isDone);
         return answer.join();
     }
 
@@ -84,9 +82,8 @@ final class VariableRequestsTest {
         Write secret = Write.put("secret", Opaque.of("{}"), 0);
         ask(0, new GatewayMessage.Propose(2, new Command.WriteKeyValues(List.of(secret))));
         ask(0, new GatewayMessage.Submit(3, ServerFixture.job(KEY, 1), Command.ANY_INDEX, 0));
-        while (server.view().allocationsOfJob(KEY).isEmpty()) {
-            server.doWork();
-        }
+        ServerFixture.driveUntil(
+                server::doWork, () -> !server.view().allocationsOfJob(KEY).isEmpty());
         AllocationId id = server.view().allocationsOfJob(KEY).get(0).id();
         String group = server.view().allocationsOfJob(KEY).get(0).slot().group();
         Answer read = ask(7, new GatewayMessage.ReadVariables(4, id));

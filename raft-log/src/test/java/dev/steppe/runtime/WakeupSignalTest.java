@@ -39,7 +39,7 @@ class WakeupSignalTest {
 
     /** The consumer parks without a limit: a lost signal would leave it there. */
     @Test
-    @Timeout(60)
+    @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void losesNoMessageToAParkedThread() throws Exception {
         Mailbox<Integer> mailbox = new Mailbox<>(64, signal);
         AtomicInteger drainedCount = new AtomicInteger();

@@ -25,6 +25,7 @@ import dev.steppe.transport.LinkAudit;
 import dev.steppe.transport.tcp.TcpConfig;
 import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -32,11 +33,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three servers with threads, sockets on loopback and mapped files. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TcpGroupTest {
     private static final int LENGTH = 128;
 
@@ -73,7 +74,6 @@ class TcpGroupTest {
     }
 
     @Test
-    @Timeout(60)
     @Tag("campaign")
     void losesNothingOnItsEventLoop() throws OperatingFault {
         losesNothingWhenItsLeaderStopsAndRestarts(ThreadLayout.INVOKED);
@@ -81,7 +81,6 @@ class TcpGroupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DEDICATED", "SHARED"})
-    @Timeout(60)
     void losesNothingWhenItsLeaderStopsAndRestarts(ThreadLayout layout) throws OperatingFault {
         for (int id = 1; id <= 3; id++) {
             nodes.add(null);
@@ -107,7 +106,6 @@ class TcpGroupTest {
     }
 
     @Test
-    @Timeout(60)
     void losesNothingWithEntriesStoredThroughAMapping() throws OperatingFault, IOException {
         strategy = WriteStrategy.MAPPED;
         losesNothingWhenItsLeaderStopsAndRestarts(ThreadLayout.SHARED);
@@ -123,7 +121,6 @@ class TcpGroupTest {
 
     /** Whichever leads: members 1 and 2 could send each other frames that member 3 does not accept. */
     @Test
-    @Timeout(60)
     void replicatesToAMemberWithShorterFrames() throws OperatingFault {
         frameMaxBytes[3] = 64 << 10;
         startAll();
@@ -136,7 +133,6 @@ class TcpGroupTest {
 
     /** As in a rolling upgrade: one after another. */
     @Test
-    @Timeout(60)
     void learnsTheLevelThatAllMembersSupport() throws OperatingFault {
         startAll();
         commit(10);
@@ -163,7 +159,6 @@ class TcpGroupTest {
     }
 
     @Test
-    @Timeout(60)
     void continuesWithAMemberThatCannotBeResolved() throws OperatingFault {
         startAll();
         commit(100);
@@ -188,7 +183,6 @@ class TcpGroupTest {
     }
 
     @Test
-    @Timeout(60)
     void refusesToStartIfItsConfigurationHasAnAddressThatCannotBeResolved() {
         members = List.of(members.get(0), new Member(2, "no/such/place", 9), members.get(2));
         nodes.add(null);
@@ -216,7 +210,6 @@ class TcpGroupTest {
     }
 
     @Test
-    @Timeout(60)
     void cannotBeJoinedWithoutATransport() throws OperatingFault {
         RaftConfig config = new RaftConfig(
                 99, "north", 1, members.subList(0, 1), RaftConfig.Timing.DEFAULT, RaftConfig.Limits.SMALL);
@@ -254,8 +247,8 @@ class TcpGroupTest {
     }
 
     private RaftNode<Long> leader() {
-        await(() -> newestLeader() != null);
-        return newestLeader();
+        return Eventually.value(() -> Optional.ofNullable(newestLeader()), Optional::isPresent)
+                .orElseThrow();
     }
 
     private RaftNode<Long> newestLeader() {
@@ -286,26 +279,24 @@ class TcpGroupTest {
     }
 
     private void agree(int commandCount) {
-        await(() -> nodes.stream().allMatch(node -> {
-            RaftStatus.Indexes indexes = node.status().indexes();
-            return indexes.appliedIndex() == leader().status().indexes().lastIndex();
-        }));
-        long hash = leader().status().stateHash();
-        for (RaftNode<Long> node : nodes) {
-            assertEquals(
-                    hash,
-                    node.status().stateHash(),
-                    "state of member " + node.status().memberId());
-        }
+        // An election may append an entry at any time, so index and hash are taken from one status of each member.
+        Eventually.passes(() -> {
+            RaftStatus leader = leader().status();
+            for (RaftNode<Long> node : nodes) {
+                RaftStatus status = node.status();
+                assertEquals(leader.indexes().lastIndex(), status.indexes().appliedIndex(), status::toString);
+                assertEquals(leader.stateHash(), status.stateHash(), status::toString);
+            }
+        });
         nodes.forEach(node -> assertTrue(node.status().indexes().appliedIndex() > commandCount));
     }
 
-    /** Without sleeping; the test's own timeout ends it. */
     private void await(BooleanSupplier condition) {
-        IdleStrategy idle = new BackoffIdleStrategy();
-        while (!condition.getAsBoolean()) {
+        Eventually.passes(() -> {
             assertEquals(List.of(), halts.halts());
-            idle.idle();
-        }
+            assertTrue(
+                    condition.getAsBoolean(),
+                    () -> nodes.stream().map(RaftNode::status).toList().toString());
+        });
     }
 }

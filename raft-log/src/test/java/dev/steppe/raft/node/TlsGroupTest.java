@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.Member;
+import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.ProposalRecord.Outcome;
@@ -20,6 +21,7 @@ import dev.steppe.transport.tcp.TcpTransport;
 import dev.steppe.transport.tls.CertificateMint;
 import dev.steppe.transport.tls.CertificateMint.Minted;
 import dev.steppe.transport.tls.TlsCredentials;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,14 +113,19 @@ class TlsGroupTest {
     /** Has {@code count} more commands applied, whichever member leads; lost ones are proposed again. */
     private void apply(int count) {
         long target = proposalRecord.count(Outcome.APPLIED) + count;
-        while (proposalRecord.count(Outcome.APPLIED) < target) {
-            for (RaftNode<Long> node : nodes) {
-                if (node.status().role() == RaftStatus.Role.LEADER && proposalRecord.count(Outcome.WAITING) < 64) {
-                    proposalRecord.propose(node, LENGTH);
-                }
-            }
-            Thread.onSpinWait();
-        }
+        Eventually.value(
+                () -> {
+                    for (RaftNode<Long> node : nodes) {
+                        boolean isTaken = node.status().role() == RaftStatus.Role.LEADER;
+                        while (isTaken
+                                && proposalRecord.count(Outcome.WAITING) < 64
+                                && proposalRecord.count(Outcome.APPLIED) < target) {
+                            isTaken = proposalRecord.propose(node, LENGTH) == ProposeVerdict.ACCEPTED;
+                        }
+                    }
+                    return proposalRecord.count(Outcome.APPLIED);
+                },
+                appliedCount -> appliedCount >= target);
         assertTrue(halts.halts().isEmpty(), halts.halts().toString());
     }
 }

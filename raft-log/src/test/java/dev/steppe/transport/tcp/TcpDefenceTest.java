@@ -16,6 +16,7 @@ import dev.steppe.transport.OfferVerdict;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerPolicy;
 import dev.steppe.transport.PeerRole;
+import dev.steppe.waiting.Eventually;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -272,9 +273,7 @@ class TcpDefenceTest {
                     throw new IllegalStateException("a broken policy");
                 },
                 here);
-        for (int i = 0; halts.halts().isEmpty() && i < 1_000_000_000; i++) {
-            Thread.onSpinWait();
-        }
+        Eventually.holds("the process halts", () -> !halts.halts().isEmpty());
         assertEquals(HaltSwitch.BROKEN, halts.halts().get(0).exitCode());
         assertEquals("a broken policy", halts.halts().get(0).cause().getMessage());
     }

@@ -21,7 +21,6 @@ import dev.steppe.transport.OfferVerdict;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerPolicy;
 import dev.steppe.transport.PeerRole;
-import dev.steppe.transport.Transport;
 import io.netty.channel.ChannelException;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.lang.management.ManagementFactory;
@@ -96,10 +95,7 @@ class TcpTransportTest {
     /** One address refuses at once, at the second another member listens, the third is right. */
     @Test
     void triesTheAddressesOfAPeerInTurn() throws Exception {
-        TcpTransport gone = transport(server(4));
-        String goneAddress =
-                gone.listen(ANY_PORT, RAFT, new RecordingListener()).address();
-        gone.close();
+        String goneAddress = reservedAddress();
         String wrong = transport(server(3))
                 .listen(ANY_PORT, RAFT, new RecordingListener())
                 .address();
@@ -252,7 +248,7 @@ class TcpTransportTest {
     void dialsAgainAfterThePeerRestarted() throws Exception {
         TcpTransport first = transport(server(1));
         RecordingListener there = new RecordingListener();
-        String address = first.listen(ANY_PORT, RAFT, there).address();
+        String address = first.listen(reservedAddress(), RAFT, there).address();
         RecordingListener here = new RecordingListener();
         transport(server(2)).dial(address, PeerPolicy.server(1), here);
         Link old = here.up();
@@ -273,9 +269,8 @@ class TcpTransportTest {
     @Test
     void keepsDiallingUntilThePeerListens() throws Exception {
         TcpTransport acceptor = transport(server(1));
-        Transport.Listening listening = acceptor.listen(ANY_PORT, RAFT, new RecordingListener());
-        String address = listening.address();
-        listening.close();
+        String address = reservedAddress();
+        acceptor.listen(address, RAFT, new RecordingListener()).close();
         RecordingListener here = new RecordingListener();
         transport(server(2)).dial(address, PeerPolicy.server(1), here);
         assertTrue(here.refused().startsWith("cannot connect to " + address));
@@ -485,6 +480,11 @@ class TcpTransportTest {
         String address = transport(server(1)).listen(ANY_PORT, RAFT, there).address();
         transport(server(2)).dial(address, PeerPolicy.server(1), here);
         return new Pair(there, here, there.up(), here.up());
+    }
+
+    /** The system may give a port of its own choice to another socket as soon as nobody listens there. */
+    private static String reservedAddress() throws OperatingFault {
+        return "127.0.0.1:" + PortReservations.reserve(1);
     }
 
     private TcpTransport transport(PeerIdentity self) {
