@@ -39,7 +39,7 @@ final class ArchitectureTest {
                     cluster          | IO |
                     agent.client     | IO | client client.driver cluster
                     agent.remote     | IO |
-                    agent.config     | IO | agent.log cluster hcl
+                    agent.config     | IO | agent.log client.driver cluster hcl
                     agent.process    | IO | agent.client agent.config agent.http agent.log agent.tls agent.variable client cluster
                     agent.dev        | IO | agent.api agent.client agent.http agent.process agent.variable client cluster
                     demo             | IO | cluster text

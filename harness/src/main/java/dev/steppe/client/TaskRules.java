@@ -64,7 +64,7 @@ final class TaskRules {
         }
         for (int i = 0; i < task.mounts().size(); i++) {
             Mount mount = task.mounts().get(i);
-            rules.add(new Rule("VolumeMounts[" + i + "].Volume", Severity.INVALID, () -> volume(group, mount)));
+            rules.add(new Rule("VolumeMounts[" + i + "].Volume", Severity.UNSUPPORTED, () -> volume(group, mount)));
         }
         if (!task.killSignal().isEmpty()) {
             rules.add(new Rule("KillSignal", Severity.INVALID, () -> SignalName.bare(task.killSignal())));

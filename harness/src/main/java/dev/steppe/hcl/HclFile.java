@@ -55,7 +55,7 @@ public final class HclFile {
     static HclBody parseRelaxed(byte[] file) throws HclFault {
         String text = decoded(file);
         if (isJson(file)) {
-            return ofMembers(parseExpression(text));
+            return ofMembers(JsonSyntax.parse(text));
         }
         return new HclFile(text, true).file();
     }
@@ -103,7 +103,7 @@ public final class HclFile {
             return List.copyOf(body.attributes().values());
         }
         return List.copyOf(
-                ofMembers(parseExpression(decoded(file))).attributes().values());
+                ofMembers(JsonSyntax.parse(decoded(file))).attributes().values());
     }
 
     /** A single expression, as it is given for a variable on the command line. */

@@ -38,12 +38,17 @@ final class JsonValues {
             }
             return value;
         } catch (JsonProcessingException e) {
-            String message = e.getOriginalMessage();
-            int sourceAt = message.indexOf(" (start marker"); // Followed by advice to programmers.
-            throw new Malformed(Excerpt.of(sourceAt < 0 ? message : message.substring(0, sourceAt)));
+            throw new Malformed(reason(e));
         } catch (IOException e) {
             throw new Malformed(e.toString());
         }
+    }
+
+    /** The parser's message without its advice to programmers. */
+    static String reason(JsonProcessingException fault) {
+        String message = fault.getOriginalMessage();
+        int sourceAt = message.indexOf(" (start marker");
+        return Excerpt.of(sourceAt < 0 ? message : message.substring(0, sourceAt));
     }
 
     private static HclValue value(JsonParser parser, int depth, WorkBudget budget) throws IOException, Malformed {

@@ -46,7 +46,7 @@ final class JobCheckTest {
             INVALID     | template.change_mode | '' | template {; destination = "a"; change_mode = "reload"; }
             INVALID     | permissions "rw" | '' | template {; destination = "a"; perms = "rw"; }
             INVALID     | lacks DestPath | '' | template { data = "a" }
-            INVALID     | the volume "data", which its group | '' | volume_mount {; volume = "data"; destination = "/d"; }
+            UNSUPPORTED | the volume "data", which its group | '' | volume_mount {; volume = "data"; destination = "/d"; }
             INVALID     | no signal "SIGNOPE" | '' | kill_signal = "SIGNOPE"
             INVALID     | check.command | '' | service {; check { type = "script" }; }
             UNSUPPORTED | is grpc | service {; port = "80"; check { type = "grpc" }; } | ''

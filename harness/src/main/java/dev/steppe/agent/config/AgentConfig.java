@@ -106,7 +106,7 @@ public record AgentConfig(
      * @param servers of its region; the addresses are those of their logs
      * @param reserved what of the machine is kept for other programs
      * @param dynamicPorts the first and the last port that tasks may get
-     * @param drivers options of each driver, by its name
+     * @param drivers the options of each driver, by its name; checked for the drivers that list theirs
      * @param volumes of the machine that jobs may use, by name
      * @param tls the client's own certificate; null to use that of the agent
      */

@@ -9,8 +9,11 @@ import dev.steppe.agent.config.AgentConfig.Server;
 import dev.steppe.agent.log.AgentLog;
 import dev.steppe.api.WatcherConfig;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.driver.DriverOption;
+import dev.steppe.client.driver.DriverValidator;
 import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.hcl.HclDocument;
+import dev.steppe.hcl.NearestName;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.transport.PeerIdentity;
@@ -317,8 +320,29 @@ public final class AgentConfigReader {
 
     private Map<String, Map<String, String>> drivers() {
         Map<String, Map<String, String>> drivers = new TreeMap<>();
-        root.labelled("plugin").forEach((driver, section) -> drivers.put(driver, section.textMap("config")));
+        SortedMap<String, DriverValidator> installed = DriverValidator.installed();
+        root.labelled("plugin").forEach((name, section) -> {
+            SortedMap<String, String> options = section.textMap("config");
+            DriverValidator driver = installed.get(name);
+            if (driver != null) {
+                options.forEach((option, value) -> checkOption(section, driver.options(), option, value));
+            }
+            drivers.put(name, options);
+        });
         return drivers;
+    }
+
+    private static void checkOption(ConfigSection plugin, List<DriverOption> known, String name, String value) {
+        for (DriverOption option : known) {
+            if (option.name().equals(name)) {
+                if (!option.accepts().test(value)) {
+                    plugin.problem("config", "has " + name + " = \"" + value + "\"; it must be " + option.expected());
+                }
+                return;
+            }
+        }
+        List<String> names = known.stream().map(DriverOption::name).toList();
+        plugin.problem("config", "has no option " + name + NearestName.advice(name, names, "remove it"));
     }
 
     /** The certificate of a client beside a server; the authorities are those of the agent. */

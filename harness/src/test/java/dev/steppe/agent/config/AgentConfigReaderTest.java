@@ -44,6 +44,28 @@ final class AgentConfigReaderTest {
     }
 
     @Test
+    void readsJsonByTheRulesOfJson() throws Exception {
+        String content = """
+                {"data_dir": "\\/var\\/lib", "name": "\\ud83d\\ude42 ${a} %{b}", // a comment
+                 "server": {"enabled": true},}
+                """;
+        AgentConfig config = read(content, Map.of(), Map.of()).config();
+        assertEquals("🙂 ${a} %{b}", config.name());
+        assertRefused("has no setting nmae", "{\"nmae\": \"a\"}");
+        assertRefused("The file is not JSON", "{\"name\": \"a\" \"b\"}");
+    }
+
+    @Test
+    void refusesOptionsThatADriverDoesNotHave() throws Exception {
+        String docker = SERVER + "plugin \"docker\" { config { %s } }";
+        read(docker.formatted("endpoint = \"unix:///run/engine.sock\""), Map.of(), Map.of());
+        assertRefused("has no option allow_privilegd", docker.formatted("allow_privilegd = true"));
+        assertRefused("it must be true or false", docker.formatted("allow_privileged = \"yes\""));
+        assertRefused("it must be a Unix socket", docker.formatted("endpoint = \"tcp://127.0.0.1:2375\""));
+        assertRefused("has no option no_pivot_root", SERVER + "plugin \"exec\" { config { no_pivot_root = true } }");
+    }
+
+    @Test
     void optionsWinOverTheEnvironmentAndThatOverFiles() throws Exception {
         String content = SERVER + "region = \"file\"\ndatacenter = \"file\"\nname = \"file\"\n";
         Map<String, String> environment = Map.of("STEPPE_REGION", "env", "STEPPE_DATACENTER", "env");
