@@ -83,7 +83,7 @@
     <!-- -Xplugin takes one argument, hence one line. -->
     <steppe.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* ${steppe.errorprone.newer}</steppe.errorprone>
     <steppe.errorprone.newer/>
-    <!-- Error Prone takes two minutes for the tests: only the profile campaigns, and with it CI, turns it on for them. -->
+    <!-- Error Prone takes two minutes for the tests: only the profile checked-tests, and with it CI, turns it on for them. -->
     <steppe.errorprone.tests>-XDcompilePolicy=simple</steppe.errorprone.tests>
     <!-- picocli and JMH fill fields that carry their annotations, and JMH calls what carries @Setup before the rest. -->
     <steppe.nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.steppe -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,org.openjdk.jmh.annotations.Param</steppe.nullaway>
@@ -846,6 +846,12 @@
         <groups>campaign</groups>
         <excludedGroups>extended</excludedGroups>
         <steppe.test.jvm>-XX:+UseSerialGC</steppe.test.jvm>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn -Pchecked-tests clean verify: Error Prone also checks the tests. -->
+      <id>checked-tests</id>
+      <properties>
         <steppe.errorprone.tests>${steppe.errorprone} -Xep:NullAway:OFF</steppe.errorprone.tests>
       </properties>
     </profile>
