@@ -92,7 +92,8 @@ public final class SteppeMain implements Runnable {
 
     /** Runs one command line and ends the process with its exit code. */
     public static void main(String[] arguments) {
-        System.exit(commandLineFor(arguments).execute(arguments));
+        String[] typed = AsciiLocale.replaceByUtf8(arguments);
+        System.exit(commandLineFor(typed).execute(typed));
     }
 
     /** The command line with all subcommands, not yet executed. */
