@@ -44,12 +44,18 @@ public final class Evaluator {
             Map.of("vars", "var", "variable", "var", "variables", "var", "locals", "local");
 
     private final Functions functions;
-    private final WorkBudget budget = new WorkBudget(STEPS_MAX);
+    private final WorkBudget budget;
     private int depth;
 
     /** @param functions that expressions may call */
     public Evaluator(Functions functions) {
+        this(functions, new WorkBudget(STEPS_MAX));
+    }
+
+    /** The same with another budget than that of a file. */
+    public Evaluator(Functions functions, WorkBudget budget) {
         this.functions = functions;
+        this.budget = budget;
     }
 
     /** Counts work: values visited and characters written. */
@@ -81,10 +87,7 @@ public final class Evaluator {
         if (expression instanceof Literal literal) {
             return literal.value();
         }
-        if (depth >= DEPTH_MAX) {
-            throw new HclFault(expression.place(), "The expression has too many parts within parts; split it");
-        }
-        depth++;
+        enter(expression.place());
         try {
             HclValue value = computed(expression, scope);
             if (value.weight() > WEIGHT_MAX || value.depth() > Cursor.DEPTH_MAX) {
@@ -94,8 +97,20 @@ public final class Evaluator {
         } catch (WorkBudget.Exhausted exhausted) {
             throw tooMuch(expression.place());
         } finally {
-            depth--;
+            leave();
         }
+    }
+
+    /** One level of recursion deeper; {@link #leave} must follow. */
+    void enter(Place place) throws HclFault {
+        if (depth >= DEPTH_MAX) {
+            throw new HclFault(place, "The expression has too many parts within parts; split it");
+        }
+        depth++;
+    }
+
+    void leave() {
+        depth--;
     }
 
     /** {@code value} as {@code type}. */

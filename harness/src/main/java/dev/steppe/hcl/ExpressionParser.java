@@ -124,7 +124,7 @@ final class ExpressionParser {
 
     private Step attribute(Place place) throws HclFault {
         if (cursor.eats("*")) {
-            return new Step.Splat(steps(false), place);
+            return splat(false, place);
         }
         String digits = cursor.digits();
         if (!digits.isEmpty()) {
@@ -143,13 +143,20 @@ final class ExpressionParser {
         if (cursor.eats("*")) {
             closes("]", place);
             cursor.spanLines(spanned);
-            step = new Step.Splat(steps(true), place);
+            step = splat(true, place);
         } else {
             step = new Step.Index(expression(), place);
             closes("]", place);
             cursor.spanLines(spanned);
         }
         return step;
+    }
+
+    private Step splat(boolean isWhole, Place place) throws HclFault {
+        cursor.enter();
+        Step splat = new Step.Splat(steps(isWhole), place);
+        cursor.leave();
+        return splat;
     }
 
     private void closes(String bracket, Place opened) throws HclFault {

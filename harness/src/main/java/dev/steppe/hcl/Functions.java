@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The functions that expressions may call: those of Nomad's job files. */
 public final class Functions {
@@ -107,10 +108,14 @@ public final class Functions {
                 .apply(new Arguments(call.name(), List.copyOf(values), places, call.place(), evaluator.budget()));
     }
 
-    private String unknown(String name) {
+    List<String> names() {
         List<String> names = new ArrayList<>(entries.keySet());
-        names.addAll(SPECIAL);
-        return "There is no function " + Excerpt.of(name) + NearestName.advice(name, names, "remove the call");
+        names.addAll(new TreeSet<>(SPECIAL));
+        return names;
+    }
+
+    private String unknown(String name) {
+        return "There is no function " + Excerpt.of(name) + NearestName.advice(name, names(), "remove the call");
     }
 
     private static String counts(Entry entry) {

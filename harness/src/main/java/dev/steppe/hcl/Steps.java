@@ -61,11 +61,7 @@ final class Steps {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             if (step instanceof Step.Splat splat) {
-                List<HclValue> items = evaluator.budget().newList();
-                for (HclValue item : splatted(value)) {
-                    items.add(follow(item, splat.steps()));
-                }
-                value = Sequence.of(items);
+                value = splat(value, splat);
             } else if (step instanceof Step.Attribute attribute) {
                 evaluator.spend(attribute.name().length(), attribute.place());
                 value = member(value, attribute.name(), attribute.place());
@@ -75,6 +71,19 @@ final class Steps {
             }
         }
         return value;
+    }
+
+    private HclValue splat(HclValue value, Step.Splat splat) throws HclFault {
+        evaluator.enter(splat.place());
+        try {
+            List<HclValue> items = evaluator.budget().newList();
+            for (HclValue item : splatted(value)) {
+                items.add(follow(item, splat.steps()));
+            }
+            return Sequence.of(items);
+        } finally {
+            evaluator.leave();
+        }
     }
 
     /** A value that is no list counts as a list of one, and null as an empty one. */

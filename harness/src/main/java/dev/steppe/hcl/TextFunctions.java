@@ -89,6 +89,7 @@ final class TextFunctions {
 
     /** Lists are formatted item by item, all other arguments are used for each item. */
     private static HclValue formatted(Arguments arguments) throws HclFault {
+        Text template = new Text(arguments.text(0));
         int length = -1;
         for (int i = 1; i < arguments.count(); i++) {
             if (arguments.value(i) instanceof Sequence list) {
@@ -105,7 +106,8 @@ final class TextFunctions {
         List<HclValue> texts = arguments.budget().newList();
         for (int item = 0; item < Math.abs(length); item++) {
             List<HclValue> values = arguments.budget().newList();
-            for (HclValue value : arguments.values()) {
+            values.add(template);
+            for (HclValue value : arguments.values().subList(1, arguments.count())) {
                 values.add(value instanceof Sequence list ? list.items().get(item) : value);
             }
             texts.add(new FormatText(arguments, values).text());

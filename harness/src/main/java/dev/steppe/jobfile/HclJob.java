@@ -39,19 +39,23 @@ final class HclJob {
     private @Nullable Block job;
 
     HclJob(String file, Functions functions) {
+        this(file, new Evaluator(functions));
+    }
+
+    HclJob(String file, Evaluator evaluator) {
         this.file = file;
         findings = new Findings(file);
-        evaluator = new Evaluator(functions);
+        this.evaluator = evaluator;
     }
 
     /** The job in {@code document}, or every problem found in it. */
     JobFileReading read(byte[] document, JobVariables given) {
         Json.Obj translated = translated(document, given);
-        if (translated == null || !findings.isEmpty()) {
+        if (translated == null || !findings.isEmpty() || !isWritable(translated)) {
             return new JobFileReading.Refused(findings.inOrder());
         }
         String text = "{\"Job\":" + translated.text() + "}";
-        checkSize(translated, text);
+        checkLength(text);
         JobReading reading = JobDocumentReader.read(translated);
         if (reading instanceof JobReading.Refused refused) {
             for (DocumentProblem problem : refused.problems()) {
@@ -64,13 +68,24 @@ final class HclJob {
     }
 
     /** A server reads the job as a JSON document, whose length and depth are bounded. */
-    private void checkSize(Json.Obj document, String text) {
+    private void checkLength(String text) {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > JobDocumentReader.MAX_BYTES) {
             findings.add(
                     Place.START,
                     "The job has " + bytes + " bytes as a JSON document; it may have at most "
                             + JobDocumentReader.MAX_BYTES);
+        }
+    }
+
+    /** Checks before the document is written: tasks share the block vault, so its text can dwarf the tree. */
+    private boolean isWritable(Json.Obj document) {
+        if (charsLeft(document, JobDocumentReader.MAX_LEVELS, 2L * JobDocumentReader.MAX_BYTES) < 0) {
+            findings.add(
+                    Place.START,
+                    "The job has more than " + JobDocumentReader.MAX_BYTES
+                            + " bytes as a JSON document; make it smaller");
+            return false;
         }
         Json deep = below(document, JobDocumentReader.MAX_LEVELS - 1);
         if (deep != null) {
@@ -79,6 +94,31 @@ final class HclJob {
                     "The value is nested too deeply for a JSON document of " + JobDocumentReader.MAX_LEVELS
                             + " levels; flatten it");
         }
+        return deep == null;
+    }
+
+    /** What the names and strings in the first {@code levels} leave of {@code chars}; stops once that is negative. */
+    private static long charsLeft(Json value, int levels, long chars) {
+        long left = chars
+                - 2
+                - (value instanceof Json.Text text
+                        ? text.value().length()
+                        : value instanceof Json.Num number ? number.digits().length() : 0);
+        if (levels > 0 && value instanceof Json.Obj object) {
+            for (Map.Entry<String, Json> field : object.members().entrySet()) {
+                left = left < 0
+                        ? left
+                        : charsLeft(
+                                field.getValue(),
+                                levels - 1,
+                                left - field.getKey().length());
+            }
+        } else if (levels > 0 && value instanceof Json.Arr list) {
+            for (Json item : list.items()) {
+                left = left < 0 ? left : charsLeft(item, levels - 1, left);
+            }
+        }
+        return left;
     }
 
     /** The first list or object that is below {@code levels} others; null if there is none. */

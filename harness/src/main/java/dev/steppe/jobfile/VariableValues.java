@@ -119,7 +119,7 @@ final class VariableValues implements Scope.Namespace {
                 sources.put(variable.name(), new HclProblem(source, at, ""));
                 HclValue value = evaluator.evaluate(attribute.value(), Scope.CONSTANT);
                 hide(variable, value);
-                values.put(variable.name(), variable.type().convert(value, at));
+                values.put(variable.name(), evaluator.converted(value, variable.type(), at));
             }
         } catch (HclFault fault) {
             findings.add(HclProblem.of(source, fault));
@@ -165,7 +165,7 @@ final class VariableValues implements Scope.Namespace {
         }
         throw new HclFault(
                 place,
-                "There is no var." + WrittenNames.printable(name)
+                () -> "There is no var." + WrittenNames.printable(name)
                         + NearestName.advice(name, declared.keySet(), "declare it with variable \"NAME\" { }"));
     }
 

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +43,16 @@ final class Functions {
         Object apply(Arguments arguments, Template.Variables variables) throws TemplateFault;
     }
 
+    static Set<String> names() {
+        return BY_NAME.keySet();
+    }
+
     /** Refuses what no rendering could call. */
     static void check(String name, int argumentCount, String source) throws TemplateFault {
         Known known = BY_NAME.get(name);
         if (known == null) {
             throw new TemplateFault("contains " + source + ", which clients cannot evaluate; \"" + name
-                    + "\" is not among " + String.join(", ", BY_NAME.keySet()));
+                    + "\" is not among " + String.join(", ", names()));
         } else if (argumentCount < known.least || argumentCount > known.most) {
             throw new TemplateFault(
                     "contains " + source + ", which gives " + name + " " + argumentCount + " values; it takes "

@@ -65,6 +65,7 @@ final class Rendering {
         if (text.length() > TEXT_MAX - output.length()) {
             throw new TemplateFault("writes more than " + TEXT_MAX + " characters");
         }
+        budget.spend(text.length());
         output.append(text);
     }
 
