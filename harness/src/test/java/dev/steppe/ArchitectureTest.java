@@ -35,7 +35,7 @@ final class ArchitectureTest {
                     agent.variable   | IO |
                     agent.log        | IO |
                     agent.tls        | IO |
-                    agent.http       | IO | agent.api agent.json agent.log agent.tls agent.variable client client.driver client.fingerprint hcl jobfile
+                    agent.http       | IO | agent.api agent.json agent.log agent.tls agent.variable budget client client.driver client.fingerprint hcl jobfile
                     cluster          | IO |
                     agent.client     | IO | client client.driver cluster
                     agent.remote     | IO |

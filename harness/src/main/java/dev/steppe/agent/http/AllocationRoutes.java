@@ -59,6 +59,7 @@ final class AllocationRoutes {
                             .filter(row -> prefix.matches(row.id()));
                     AllocationWriter writer = new AllocationWriter(state.rows());
                     return new Listing<Allocation>(
+                                    "Allocation",
                                     row -> Listing.place(row.id().term())
                                             + Listing.place(row.id().sequence()),
                                     row -> stub(writer, row, hasResources, hasTaskStates),

@@ -22,9 +22,15 @@ final class ApiRoutes {
         return OF_AGENT.contains(route.path());
     }
 
-    /** The routes over {@code regions}; {@code executor} is that of their feeds. */
+    /**
+     * The routes over {@code regions}; {@code executor} is that of their feeds, and {@code files} reads those of tasks.
+     */
     static RouteTable table(
-            Regions regions, ScheduledExecutorService executor, LongSupplier wallClock, CertificateWatch certificates) {
+            Regions regions,
+            ScheduledExecutorService executor,
+            ScheduledExecutorService files,
+            LongSupplier wallClock,
+            CertificateWatch certificates) {
         Map<String, EventStreams> streams = new HashMap<>();
         for (String name : regions.names()) {
             EventStreams ofRegion = new EventStreams(regions.named(name), executor);
@@ -41,8 +47,8 @@ final class ApiRoutes {
         routes.addAll(new RolloutRoutes(wallClock).routes());
         routes.addAll(EvaluationRoutes.routes());
         routes.addAll(AllocationRoutes.routes());
-        routes.addAll(new TaskRoutes(executor).routes());
-        routes.addAll(new FileRoutes(executor).routes());
+        routes.addAll(new TaskRoutes(files).routes());
+        routes.addAll(new FileRoutes(files).routes());
         routes.add(new ExecRoute().route());
         routes.addAll(NodeRoutes.routes());
         routes.addAll(UsageRoutes.routes());

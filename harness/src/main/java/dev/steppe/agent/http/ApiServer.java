@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -26,13 +27,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The HTTP API of the regions of one process, each on a port of its own; every port reaches every region. Requests
  * about tasks on other machines, and those for regions elsewhere, are passed on. Requests are read by event loops and
- * answered by a few workers. Thread-safe.
+ * answered by a few workers. Job files, large bodies and the files of tasks have threads of their own, so that they
+ * hold up nothing else. Thread-safe.
  */
 public final class ApiServer implements AutoCloseable {
     private static final int WORKERS = 2;
     /** Requests that may wait for a worker. */
     private static final int QUEUE_MAX = 10_000;
 
+    /** The same for the thread of job files, and for that of large bodies. */
+    private static final int SLOW_QUEUE_MAX = 256;
+
+    private static final int FILE_THREADS = 4;
     private static final int HELD_MAX = 20_000;
     private static final long CERTIFICATE_CHECK_SECONDS = TimeUnit.HOURS.toSeconds(12);
     private static final int FORBIDDEN = 403;
@@ -42,7 +48,10 @@ public final class ApiServer implements AutoCloseable {
     private static final int UNAVAILABLE = 503;
 
     private final FeedExecutor feeds = new FeedExecutor();
-    private final ThreadPoolExecutor workers;
+    private final FeedExecutor files = new FeedExecutor("api-files", FILE_THREADS);
+    private final ThreadPoolExecutor workers = pool("api", WORKERS, QUEUE_MAX);
+    private final ThreadPoolExecutor jobFiles = pool("api-hcl", 1, SLOW_QUEUE_MAX);
+    private final ThreadPoolExecutor largeBodies = pool("api-large", 1, SLOW_QUEUE_MAX);
     private final Vertx loops = VertxHttpServer.loops();
     private final @Nullable HttpTls tls;
     private final HttpForwarder forwarder;
@@ -64,14 +73,7 @@ public final class ApiServer implements AutoCloseable {
         certificates = options.certificates();
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
         forwarder = new HttpForwarder(loops, tls);
-        workers = new ThreadPoolExecutor(
-                WORKERS,
-                WORKERS,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(QUEUE_MAX),
-                new NamedThreads("api", HaltSwitch.log()));
-        reads = new StateReads(forwarder, this::compute);
+        reads = new StateReads(forwarder, (exchanges, work) -> compute(workers, exchanges, work));
         AtomicInteger freeReads = new AtomicInteger(HELD_MAX);
         List<Region> followed = new ArrayList<>();
         for (RegionAccess access : accesses) {
@@ -88,8 +90,18 @@ public final class ApiServer implements AutoCloseable {
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
             }
         }
-        routes = ApiRoutes.table(regions, feeds, wallClock, certificates);
+        routes = ApiRoutes.table(regions, feeds, files, wallClock, certificates);
         repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
+    }
+
+    private static ThreadPoolExecutor pool(String name, int threadCount, int queueMax) {
+        return new ThreadPoolExecutor(
+                threadCount,
+                threadCount,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(queueMax),
+                new NamedThreads(name, HaltSwitch.log()));
     }
 
     private void repeat(Runnable task, long periodSeconds) {
@@ -130,7 +142,7 @@ public final class ApiServer implements AutoCloseable {
                 (request, exchange) -> {
                     Answer known = isAllowed(request) ? StateReads.known(own, request) : null;
                     if (known == null) {
-                        compute(List.of(exchange), () -> handle(own, request, exchange));
+                        compute(executorFor(request), List.of(exchange), () -> handle(own, request, exchange));
                     } else {
                         exchange.answer(known);
                     }
@@ -144,14 +156,21 @@ public final class ApiServer implements AutoCloseable {
     public void close() {
         servers.values().forEach(HttpServer::close);
         VertxHttpServer.close(loops);
-        workers.shutdownNow();
-        feeds.shutdownNow();
+        List.of(workers, jobFiles, largeBodies, files, feeds).forEach(ThreadPoolExecutor::shutdownNow);
     }
 
-    /** Computes answers on a worker, or refuses the requests if too many wait. */
-    private void compute(List<Exchange> exchanges, Runnable work) {
+    private Executor executorFor(Request request) {
+        int bodyBytes = request.body().bytes().length;
+        if (bodyBytes > 0 && RouteTable.spells(request.path(), ParseRoute.PATH)) {
+            return jobFiles;
+        }
+        return bodyBytes > MemoryBudget.SMALL_MAX_BYTES ? largeBodies : workers;
+    }
+
+    /** Computes answers on {@code executor}, or refuses the requests if too many wait. */
+    private static void compute(Executor executor, List<Exchange> exchanges, Runnable work) {
         try {
-            workers.execute(work);
+            executor.execute(work);
         } catch (RejectedExecutionException full) {
             Answer refusal = Answers.text(UNAVAILABLE, "the server is busy: try again");
             exchanges.forEach(one -> one.answer(refusal));
@@ -216,7 +235,7 @@ public final class ApiServer implements AutoCloseable {
             }
         } catch (ServedElsewhere elsewhere) {
             forwarder.forward(elsewhere.address(), request, exchange);
-        } catch (RuntimeException fault) {
+        } catch (RuntimeException | StackOverflowError fault) {
             exchange.answer(Answers.refusal(fault));
         }
     }

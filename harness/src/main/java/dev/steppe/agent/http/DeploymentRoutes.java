@@ -83,7 +83,7 @@ final class DeploymentRoutes {
                         }
                     }
                     DeploymentWriter writer = new DeploymentWriter(state.rows());
-                    return Listing.<Deployment>of(row -> Listing.place(row.id()), writer::deployment)
+                    return Listing.<Deployment>of("Deployment", row -> Listing.place(row.id()), writer::deployment)
                             .write(rows.stream(), call.query());
                 },
                 Table.DEPLOYMENTS);

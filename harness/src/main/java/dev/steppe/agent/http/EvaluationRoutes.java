@@ -81,7 +81,7 @@ final class EvaluationRoutes {
                 state,
                 () -> {
                     EvaluationWriter writer = new EvaluationWriter(state.rows());
-                    return Listing.<Evaluation>of(row -> Listing.place(row.id()), writer::evaluation)
+                    return Listing.<Evaluation>of("Evaluation", row -> Listing.place(row.id()), writer::evaluation)
                             .write(named(call, state).stream(), call.query());
                 },
                 Table.EVALUATIONS);
@@ -105,7 +105,7 @@ final class EvaluationRoutes {
         }
         if (!filter.isEmpty()) {
             EvaluationWriter writer = new EvaluationWriter(state.rows());
-            Predicate<JsonNode> selected = Filter.of(filter);
+            Predicate<JsonNode> selected = Filter.of(filter, "Evaluation");
             named(call, state).stream()
                     .filter(row -> selected.test(writer.evaluation(row)))
                     .limit(DELETED_MAX)
@@ -128,7 +128,7 @@ final class EvaluationRoutes {
                 state,
                 () -> {
                     EvaluationWriter writer = new EvaluationWriter(state.rows());
-                    Predicate<JsonNode> filter = Filter.of(call.query().text("filter"));
+                    Predicate<JsonNode> filter = Filter.of(call.query().text("filter"), "Evaluation");
                     long count = named(call, state).stream()
                             .filter(row -> filter.test(writer.evaluation(row)))
                             .count();

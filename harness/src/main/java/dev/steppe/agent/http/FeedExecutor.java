@@ -7,10 +7,17 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** The one thread of all feeds. Logs what a task throws, which would otherwise be lost, and goes on. */
+/**
+ * The one thread of all feeds, or the threads that read files. Logs what a task throws, which would otherwise be lost,
+ * and goes on.
+ */
 final class FeedExecutor extends ScheduledThreadPoolExecutor {
     FeedExecutor() {
-        super(1, new NamedThreads("api-feed", HaltSwitch.log()));
+        this("api-feed", 1);
+    }
+
+    FeedExecutor(String name, int threadCount) {
+        super(threadCount, new NamedThreads(name, HaltSwitch.log()));
         setRemoveOnCancelPolicy(true);
         setRejectedExecutionHandler(new DiscardPolicy()); // Servers go on for a moment after the API was closed.
     }

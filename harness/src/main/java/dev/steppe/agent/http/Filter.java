@@ -1,247 +1,301 @@
 package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.google.re2j.Pattern;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import dev.steppe.agent.http.FieldType.Kind;
+import dev.steppe.agent.http.FilterExpression.Junction;
+import dev.steppe.agent.http.FilterExpression.Match;
+import dev.steppe.agent.http.FilterExpression.Not;
+import dev.steppe.agent.http.FilterExpression.Operator;
+import dev.steppe.agent.http.FilterExpression.Quantifier;
+import dev.steppe.budget.MeteredPattern;
+import dev.steppe.budget.WorkBudget;
+import dev.steppe.hcl.NearestName;
 import dev.steppe.model.condition.PatternRules;
+import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
-import java.util.StringTokenizer;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * Selects rows of a list by their members: {@code Status == "running" and not (Type == batch or Meta.team is empty)}.
- * Understands {@code ==}, {@code !=}, {@code in}, {@code contains}, {@code matches} with a RE2 pattern, {@code is
- * empty} and {@code is nil}, all of them also with {@code not}. A member that a row does not have is nil and empty.
+ * Selects the rows of one request by their fields, in the language of {@link FilterParser}. Selectors and values are
+ * checked against the schema of the rows before any row is read, so a mistake is refused on an empty list too. Owned by
+ * one thread.
  */
-final class Filter {
+final class Filter implements Predicate<JsonNode> {
+    /** The steps that all rows of one request may take. */
+    static final long STEPS_MAX = 1L << 27;
+    /** The steps of reading a filter; most of them go into its patterns, which stay in memory. */
+    private static final long PREPARATION_STEPS_MAX = 1L << 20;
+
     private static final int BAD_REQUEST = 400;
-    private static final int LENGTH_MAX = 4_096;
-    private static final int DEPTH_MAX = 32;
-    private static final Set<String> WORDS =
-            Set.of("and", "or", "not", "in", "is", "contains", "matches", "empty", "nil", "==", "!=", "(", ")");
+    private static final int MATCH_STEPS = 4;
 
-    private final List<Token> tokens;
-    private int at;
-    private int depth;
+    private final WorkBudget budget;
+    private final Variable row;
+    private final BooleanSupplier condition;
 
-    /** A word, a sign, or a text that stood in quotes. */
-    private record Token(String text, boolean isQuoted) {
-        private boolean is(String word) {
-            return !isQuoted && text.equals(word);
+    /** The row, or a name that {@code any} or {@code all} declares. */
+    private static final class Variable {
+        private final FieldType type;
+        private JsonNode value = MissingNode.getInstance();
+
+        private Variable(FieldType type) {
+            this.type = type;
         }
     }
 
-    private Filter(List<Token> tokens) {
-        this.tokens = tokens;
+    /** A selector whose type is known. Its value is missing if a key, an element or an object on its way is. */
+    private record Selection(String written, FieldType type, Supplier<JsonNode> value) {}
+
+    private Filter(FilterExpression expression, String schema, WorkBudget budget) {
+        this.budget = budget;
+        row = new Variable(FieldType.named(schema));
+        condition = condition(expression, Map.of());
     }
 
-    /** The rows that {@code expression} selects; all if it is empty. Refuses the request if it is malformed. */
-    static Predicate<JsonNode> of(String expression) {
-        if (expression.isBlank()) {
-            return row -> true;
-        }
-        if (expression.length() > LENGTH_MAX) {
-            throw refusal("it has more than " + LENGTH_MAX + " characters");
-        }
-        Filter filter = new Filter(tokens(expression));
-        Predicate<JsonNode> wanted = filter.either();
-        if (filter.at < filter.tokens.size()) {
-            throw refusal("it goes on after its end with "
-                    + filter.tokens.get(filter.at).text());
-        }
-        return wanted;
+    /**
+     * The rows that {@code expression} selects; all if it is empty. Refuses the request if it is malformed, and when it
+     * has taken too much work.
+     *
+     * @param schema describes the rows
+     */
+    static Predicate<JsonNode> of(String expression, String schema) {
+        return of(expression, schema, new WorkBudget(STEPS_MAX));
     }
 
-    private static RequestRefused refusal(String reason) {
-        // Clients recognize the beginning of this sentence.
+    static Predicate<JsonNode> of(String expression, String schema, WorkBudget budget) {
+        try {
+            return expression.isBlank() ? row -> true : new Filter(FilterParser.parse(expression), schema, budget);
+        } catch (WorkBudget.Exhausted exhausted) {
+            throw tooMuch();
+        }
+    }
+
+    static RequestRefused refusal(String reason) {
+        // Clients recognize the beginning of this message.
         return new RequestRefused(
                 BAD_REQUEST, "failed to create result paginator: failed to read filter expression: " + reason);
     }
 
-    private static List<Token> tokens(String text) {
-        List<Token> tokens = new ArrayList<>();
-        int i = 0;
-        while (i < text.length()) {
-            char one = text.charAt(i);
-            if (Character.isWhitespace(one)) {
-                i++;
-            } else if (one == '(' || one == ')') {
-                tokens.add(new Token(String.valueOf(one), false));
-                i++;
-            } else if (one == '"' || one == '`') {
-                int end = text.indexOf(one, i + 1);
-                if (end < 0) {
-                    throw refusal("a text has no closing quote");
+    private static RequestRefused mismatch(String reason) {
+        return new RequestRefused(BAD_REQUEST, "failed to read result page: " + reason);
+    }
+
+    private static RequestRefused tooMuch() {
+        return mismatch("the filter takes too much work; use fewer patterns, and fewer any or all inside each other");
+    }
+
+    @Override
+    public boolean test(JsonNode value) {
+        row.value = value;
+        try {
+            return condition.getAsBoolean();
+        } catch (WorkBudget.Exhausted exhausted) {
+            throw tooMuch();
+        }
+    }
+
+    private BooleanSupplier condition(FilterExpression expression, Map<String, Variable> scope) {
+        if (expression instanceof Junction junction) {
+            List<BooleanSupplier> operands = new ArrayList<>();
+            junction.operands().forEach(operand -> operands.add(condition(operand, scope)));
+            return () -> {
+                for (BooleanSupplier operand : operands) {
+                    if (operand.getAsBoolean() != junction.isAnd()) {
+                        return !junction.isAnd();
+                    }
                 }
-                tokens.add(new Token(text.substring(i + 1, end), true));
-                i = end + 1;
-            } else {
-                int end = i;
-                boolean isSign = "=!".indexOf(one) >= 0;
-                while (end < text.length()
-                        && !Character.isWhitespace(text.charAt(end))
-                        && "()\"`".indexOf(text.charAt(end)) < 0
-                        && "=!".indexOf(text.charAt(end)) >= 0 == isSign) {
-                    end++;
-                }
-                tokens.add(new Token(text.substring(i, end), false));
-                i = end;
-            }
+                return junction.isAnd();
+            };
+        } else if (expression instanceof Not not) {
+            BooleanSupplier operand = condition(not.operand(), scope);
+            return () -> !operand.getAsBoolean();
+        } else if (expression instanceof Quantifier quantifier) {
+            return quantifier(quantifier, scope);
         }
-        return tokens;
+        Match match = (Match) expression;
+        Selection selection = select(match.selector(), scope);
+        boolean needsParts = match.operator() != Operator.EQUALS && match.operator() != Operator.MATCHES;
+        if (needsParts && !zero(selection.type()).isNull()) {
+            throw mismatch(selection.written() + " is never empty or nil, and contains nothing; use ==");
+        }
+        Predicate<JsonNode> test = switch (match.operator()) {
+            case EQUALS -> equality(selection.written(), selection.type(), match.literal());
+            case CONTAINS -> containment(selection, match.literal());
+            case MATCHES -> matching(match.literal());
+            case IS_EMPTY ->
+                value -> value.isTextual()
+                        ? value.textValue().isEmpty()
+                        : isNil(value) || (value.isContainerNode() && value.isEmpty());
+            case IS_NIL -> Filter::isNil;
+        };
+        return () -> test.test(selection.value().get());
     }
 
-    private Predicate<JsonNode> either() {
-        Predicate<JsonNode> wanted = both();
-        while (skip("or")) {
-            wanted = wanted.or(both());
+    private BooleanSupplier quantifier(Quantifier quantifier, Map<String, Variable> outer) {
+        Selection selection = select(quantifier.selector(), outer);
+        FieldType type = selection.type();
+        if (type.kind() != Kind.LIST && type.kind() != Kind.MAP && type.kind() != Kind.ANY) {
+            throw mismatch(selection.written() + " is not a list or a map");
         }
-        return wanted;
-    }
-
-    private Predicate<JsonNode> both() {
-        Predicate<JsonNode> wanted = single();
-        while (skip("and")) {
-            wanted = wanted.and(single());
+        List<String> names = quantifier.names();
+        boolean hasBoth = names.size() == 2;
+        Variable first = new Variable(hasBoth || type.kind() == Kind.MAP ? type.key() : type.element());
+        Variable second = new Variable(type.element());
+        Map<String, Variable> scope = new HashMap<>(outer); // look-up only
+        scope.put(names.get(0), first);
+        if (hasBoth) {
+            scope.put(names.get(1), second);
         }
-        return wanted;
-    }
-
-    private Predicate<JsonNode> single() {
-        if (++depth > DEPTH_MAX) {
-            throw refusal("it is nested deeper than " + DEPTH_MAX + " levels");
-        }
-        Predicate<JsonNode> wanted;
-        if (skip("not")) {
-            wanted = single().negate();
-        } else if (skip("(")) {
-            wanted = either();
-            expect(")");
-        } else {
-            wanted = comparison(next("a member"));
-        }
-        depth--;
-        return wanted;
-    }
-
-    private Predicate<JsonNode> comparison(Token first) {
-        if (!first.isQuoted() && WORDS.contains(first.text())) {
-            throw refusal("a member stands where " + first.text() + " is");
-        }
-        if (skip("==")) {
-            String value = next("a value").text();
-            return row -> isEqual(member(row, first.text()), value);
-        }
-        if (skip("!=")) {
-            String value = next("a value").text();
-            return row -> !isEqual(member(row, first.text()), value);
-        }
-        if (skip("is")) {
-            boolean isNegated = skip("not");
-            boolean isAboutNil = skip("nil");
-            if (!isAboutNil) {
-                expect("empty");
-            }
-            Predicate<JsonNode> state = isAboutNil ? Filter::isNil : Filter::isEmpty;
-            return row -> state.test(member(row, first.text())) != isNegated;
-        }
-        boolean isNegated = skip("not");
-        if (skip("contains")) {
-            String value = next("a value").text();
-            return row -> contains(member(row, first.text()), value) != isNegated;
-        }
-        if (skip("matches")) {
-            Pattern pattern = pattern(next("a pattern").text());
-            return row -> matches(member(row, first.text()), pattern) != isNegated;
-        }
-        if (skip("in")) {
-            String owner = next("a member").text();
-            return row -> contains(member(row, owner), first.text()) != isNegated;
-        }
-        throw refusal("write ==, !=, in, contains, matches, is empty or is nil after " + first.text());
-    }
-
-    private static Pattern pattern(String written) {
-        String breach = PatternRules.breach(written);
-        Pattern pattern = PatternRules.compiled(written);
-        if (pattern == null || !breach.isEmpty()) {
-            throw refusal("the pattern " + written + " " + breach);
-        }
-        return pattern;
-    }
-
-    /** Whether the pattern is found anywhere in a text, a number, or an element of a list. */
-    private static boolean matches(JsonNode value, Pattern pattern) {
-        if (value.isArray()) {
-            for (JsonNode one : value) {
-                if (matches(one, pattern)) {
-                    return true;
+        BooleanSupplier body = condition(quantifier.body(), scope);
+        return () -> {
+            JsonNode collection = selection.value().get();
+            Iterator<String> keys = collection.fieldNames();
+            int index = 0;
+            for (JsonNode element : collection) {
+                budget.spend(MATCH_STEPS);
+                second.value = element;
+                first.value = collection.isObject()
+                        ? TextNode.valueOf(keys.next())
+                        : hasBoth ? IntNode.valueOf(index++) : element;
+                if (body.getAsBoolean() != quantifier.isAll()) {
+                    return !quantifier.isAll();
                 }
             }
-            return false;
-        }
-        return value.isValueNode()
-                && !value.isNull()
-                && pattern.matcher(value.asText()).find();
+            return quantifier.isAll();
+        };
     }
 
-    private boolean skip(String word) {
-        boolean isThere = at < tokens.size() && tokens.get(at).is(word);
-        at += isThere ? 1 : 0;
-        return isThere;
+    private Selection select(List<String> selector, Map<String, Variable> scope) {
+        Variable root = scope.getOrDefault(selector.get(0), row);
+        List<String> parts = scope.containsKey(selector.get(0)) ? selector.subList(1, selector.size()) : selector;
+        FieldType type = root.type;
+        boolean isField = false;
+        for (int i = 0; i < parts.size(); i++) {
+            FieldType child = type.child(parts.get(i));
+            if (child == null) {
+                throw unknownField(selector, selector.size() - parts.size() + i, type);
+            }
+            isField = type.kind() == Kind.OBJECT;
+            type = child;
+        }
+        JsonNode absent = isField ? zero(type) : MissingNode.getInstance();
+        return new Selection(String.join(".", selector), type, () -> follow(root.value, parts, absent));
     }
 
-    private void expect(String word) {
-        if (!skip(word)) {
-            throw refusal(word + " is missing");
-        }
+    private static RequestRefused unknownField(List<String> selector, int position, FieldType owner) {
+        String part = selector.get(position);
+        String reason = switch (owner.kind()) {
+            case OBJECT ->
+                "struct field with name \"" + part + "\""
+                        + NearestName.advice(
+                                part, owner.fieldNames(), "the fields are " + String.join(", ", owner.fieldNames()));
+            case LIST -> "\"" + part + "\" is no index; write any LIST as x { x." + part + " == … }";
+            default -> "\"" + part + "\" is in no object; write a key with dots as [\"a.b\"]";
+        };
+        return mismatch("error finding value in datum: /" + String.join("/", selector) + " at part " + position
+                + ": couldn't find key: " + reason);
     }
 
-    private Token next(String what) {
-        if (at == tokens.size()) {
-            throw refusal("it ends where " + what + " must follow");
-        }
-        return tokens.get(at++);
+    /** The value of a field that its object leaves out. */
+    private static JsonNode zero(FieldType type) {
+        return switch (type.isNullable() ? Kind.ANY : type.kind()) {
+            case INTEGER, NUMBER -> IntNode.valueOf(0);
+            case BOOLEAN -> BooleanNode.FALSE;
+            default -> NullNode.getInstance();
+        };
     }
 
-    /** The member at a path such as {@code Meta.team}. */
-    private static JsonNode member(JsonNode row, String path) {
-        JsonNode value = row;
-        StringTokenizer parts = new StringTokenizer(path, ".[]");
-        while (parts.hasMoreTokens()) {
-            value = value.path(parts.nextToken());
+    private JsonNode follow(JsonNode root, List<String> parts, JsonNode absent) {
+        budget.spend(MATCH_STEPS);
+        JsonNode value = root;
+        JsonNode owner = root;
+        for (String part : parts) {
+            budget.spend(1 + part.length() / MATCH_STEPS);
+            owner = value;
+            value = owner.isArray() ? owner.path(FieldType.index(part)) : owner.path(part);
         }
-        return value;
+        return isNil(value) && owner.isObject() ? absent : value;
     }
 
     private static boolean isNil(JsonNode value) {
-        return value instanceof MissingNode || value.isNull();
+        return value.isMissingNode() || value.isNull();
     }
 
-    private static boolean isEmpty(JsonNode value) {
-        return isNil(value) || (value.isValueNode() ? value.asText().isEmpty() : value.isEmpty());
-    }
-
-    private static boolean isEqual(JsonNode value, String wanted) {
-        return isNil(value)
-                ? wanted.isEmpty()
-                : value.isBoolean()
-                        ? value.asText().equals(wanted.toLowerCase(Locale.ROOT))
-                        : value.asText().equals(wanted);
-    }
-
-    private static boolean contains(JsonNode value, String wanted) {
-        if (value.isTextual()) {
-            return value.textValue().contains(wanted);
+    private Predicate<JsonNode> equality(String selector, FieldType type, String literal) {
+        Boolean flag = GoLiterals.flag(literal);
+        BigDecimal integer = GoLiterals.integer(literal);
+        BigDecimal number = integer != null || type.kind() == Kind.INTEGER ? integer : GoLiterals.number(literal);
+        String problem = switch (type.kind()) {
+            case STRING, ANY -> "";
+            case BOOLEAN -> flag == null ? "is true or false, not " + literal : "";
+            case INTEGER -> number == null ? "is a whole number, not " + literal : "";
+            case NUMBER -> number == null ? "is a number, not " + literal : "";
+            default -> "has parts, which cannot be compared with a value; use contains, any, or one of its fields";
+        };
+        if (!problem.isEmpty()) {
+            throw mismatch("error getting match value in expression: " + selector + " " + problem);
         }
-        if (value.isObject()) {
-            return value.has(wanted);
+        return value -> {
+            budget.spend(1 + literal.length() / MATCH_STEPS);
+            if (value.isNumber()) {
+                return number != null && value.decimalValue().compareTo(number) == 0;
+            } else if (value.isBoolean()) {
+                return flag != null && flag == value.booleanValue();
+            }
+            return value.isNull() ? literal.isEmpty() : literal.equals(value.textValue());
+        };
+    }
+
+    /** A part of a string, an element of a list, or a key of a map. */
+    private Predicate<JsonNode> containment(Selection selection, String literal) {
+        Kind kind = selection.type().kind();
+        Predicate<JsonNode> isWanted = equality(
+                "an element of " + selection.written(),
+                kind == Kind.LIST
+                        ? selection.type().element()
+                        : selection.type().key(),
+                literal);
+        return value -> {
+            if (value.isTextual()) {
+                budget.spendOnSearch(value.textValue(), literal);
+                return value.textValue().contains(literal);
+            }
+            budget.spend(literal.length() / MATCH_STEPS);
+            return value.isObject() ? value.has(literal) : anyElement(value, isWanted);
+        };
+    }
+
+    /** Whether the pattern is found anywhere in a string, a number, or an element of a list. */
+    private Predicate<JsonNode> matching(String literal) {
+        MeteredPattern pattern = MeteredPattern.of(literal, budget);
+        if (pattern == null) {
+            throw refusal("the pattern " + literal + " " + PatternRules.breach(literal));
         }
-        for (JsonNode one : value) {
-            if (isEqual(one, wanted)) {
+        if (budget.spentSteps() > PREPARATION_STEPS_MAX) {
+            throw tooMuch();
+        }
+        Predicate<JsonNode> isFound = value -> {
+            budget.spend(WorkBudget.VALUE_STEPS);
+            return value.isValueNode()
+                    && pattern.matcher(value.isNull() ? "" : value.asText()).find();
+        };
+        return value -> value.isArray() ? anyElement(value, isFound) : isFound.test(value);
+    }
+
+    private static boolean anyElement(JsonNode list, Predicate<JsonNode> test) {
+        for (JsonNode element : list) {
+            if (test.test(element)) {
                 return true;
             }
         }

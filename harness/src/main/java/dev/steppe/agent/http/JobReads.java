@@ -90,6 +90,7 @@ final class JobReads {
                     JobWriter writer = writer(state);
                     Children children = new Children(state.view());
                     return new Listing<JobVersion>(
+                                    "Job",
                                     row -> place(row.key()),
                                     row -> stub(writer.stub(row, children), row, call.query()),
                                     writer::job)

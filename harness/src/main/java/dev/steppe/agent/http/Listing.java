@@ -15,14 +15,15 @@ import java.util.stream.Stream;
  * Writes a list of rows: filtered, in pages, in either direction. A page ends with a token that is the place of the
  * next row; the row itself may be gone when the next page is read.
  *
+ * @param schema describes what a filter can refer to
  * @param place the place of a row in the order of the list, as a text that sorts like it
  * @param row writes the row of the list
  * @param whole writes everything that a filter can refer to
  */
-record Listing<T>(Function<T, String> place, Function<T, JsonNode> row, Function<T, JsonNode> whole) {
+record Listing<T>(String schema, Function<T, String> place, Function<T, JsonNode> row, Function<T, JsonNode> whole) {
     /** Whose row is also all that a filter can refer to. */
-    static <T> Listing<T> of(Function<T, String> place, Function<T, JsonNode> row) {
-        return new Listing<>(place, row, row);
+    static <T> Listing<T> of(String schema, Function<T, String> place, Function<T, JsonNode> row) {
+        return new Listing<>(schema, place, row, row);
     }
 
     /** A number as a text that sorts like it. */
@@ -36,7 +37,7 @@ record Listing<T>(Function<T, String> place, Function<T, JsonNode> row, Function
      */
     Found.Body write(Stream<T> rows, Query query) {
         String filter = query.text("filter");
-        Predicate<JsonNode> wanted = Filter.of(filter);
+        Predicate<JsonNode> wanted = Filter.of(filter, schema);
         long perPage =
                 query.number("per_page", Long.MAX_VALUE, "Expect a number for `per_page` query string parameter");
         perPage = perPage == 0 ? Long.MAX_VALUE : perPage;

@@ -53,7 +53,8 @@ final class NamespaceRoutes {
     private static Found list(Call call, RegionState state) {
         return Found.list(
                 state,
-                () -> Listing.<ObjectNode>of(row -> row.path("Name").asText(), row -> row)
+                () -> Listing.<ObjectNode>of(
+                                "Namespace", row -> row.path("Name").asText(), row -> row)
                         .write(new Namespaces(state).all(call.query().text("prefix")).stream(), call.query()),
                 Table.KEY_VALUES,
                 Table.JOBS);

@@ -79,7 +79,7 @@ final class NodePoolRoutes {
                 () -> {
                     List<NodePool> rows = new ArrayList<>(pools(state.view()).values());
                     rows.removeIf(pool -> !pool.name().startsWith(call.query().text("prefix")));
-                    return Listing.<NodePool>of(NodePool::name, pool -> write(pool, state.view()))
+                    return Listing.<NodePool>of("NodePool", NodePool::name, pool -> write(pool, state.view()))
                             .write(rows.stream(), call.query());
                 },
                 Table.SETTINGS,

@@ -95,6 +95,7 @@ final class NodeRoutes {
                     }
                     NodeWriter writer = new NodeWriter(state.rows());
                     return new Listing<NodeRow>(
+                                    "Node",
                                     row -> Listing.place(row.ordinal()),
                                     row -> stub(writer, row, call.query()),
                                     writer::node)

@@ -16,14 +16,15 @@ import java.util.concurrent.CompletionStage;
 
 /** The route that turns a job file in HCL into JSON, for clients that cannot. The file may not read other files. */
 final class ParseRoute {
+    static final String PATH = "/v1/jobs/parse";
+
     private static final int BAD_REQUEST = 400;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private ParseRoute() {}
 
     static Route route() {
-        return Route.write(
-                        "PUT", "/v1/jobs/parse", "turns a job file in HCL into a job in JSON", "Job", ParseRoute::parse)
+        return Route.write("PUT", PATH, "turns a job file in HCL into a job in JSON", "Job", ParseRoute::parse)
                 .reading(Field.text("JobHCL"), Field.text("Variables"), Field.flag("Canonicalize"));
     }
 

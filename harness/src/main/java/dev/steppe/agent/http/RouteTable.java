@@ -96,6 +96,15 @@ final class RouteTable {
         return parameters;
     }
 
+    /** Whether {@code sent} is {@code path}, perhaps with escapes. Quick enough for an event loop. */
+    static boolean spells(String sent, String path) {
+        try {
+            return (sent.indexOf('%') < 0 ? sent : decoded(sent)).equals(path);
+        } catch (RequestRefused malformed) {
+            return false;
+        }
+    }
+
     /** Undoes the escapes of one segment; a plus sign stands for itself. */
     private static String decoded(String segment) {
         try {

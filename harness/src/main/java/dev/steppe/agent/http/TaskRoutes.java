@@ -129,24 +129,30 @@ final class TaskRoutes {
         boolean isFromEnd = FileRoutes.isFromEnd(call.query());
         long offset = call.query().number("offset", 0, "Invalid offset");
         boolean isFollowed = call.query().flag("follow");
-        target.runtime().log(target.id(), call.query().text("task"), isError).whenComplete((log, fault) -> {
-            if (fault != null) {
-                exchange.answer(Answers.text(NOT_FOUND, sentence(fault)));
-                return;
-            }
-            try {
-                executor.execute(new FileStream(
-                                "alloc/logs/" + log.file().getFileName(),
-                                log::read,
-                                Math.max(log.startOffset(), isFromEnd ? log.endOffset() - offset : offset),
-                                isFollowed,
-                                exchange,
-                                executor)
-                        .plain(isPlain));
-            } catch (IOException e) {
-                exchange.answer(Answers.text(ERROR, sentence(e)));
-            }
-        });
+        target.runtime()
+                .log(target.id(), call.query().text("task"), isError)
+                .whenCompleteAsync(
+                        (log, fault) -> {
+                            if (fault != null) {
+                                exchange.answer(Answers.text(NOT_FOUND, sentence(fault)));
+                                return;
+                            }
+                            try {
+                                executor.execute(new FileStream(
+                                                "alloc/logs/" + log.file().getFileName(),
+                                                log::read,
+                                                Math.max(
+                                                        log.startOffset(),
+                                                        isFromEnd ? log.endOffset() - offset : offset),
+                                                isFollowed,
+                                                exchange,
+                                                executor)
+                                        .plain(isPlain));
+                            } catch (IOException e) {
+                                exchange.answer(Answers.text(ERROR, sentence(e)));
+                            }
+                        },
+                        executor);
     }
 
     static String sentence(Throwable fault) {

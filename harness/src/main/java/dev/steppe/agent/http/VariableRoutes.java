@@ -76,7 +76,8 @@ final class VariableRoutes {
                 () -> {
                     List<KeyValue> rows = new ArrayList<>(state.view().keyValues(place, "", Integer.MAX_VALUE));
                     rows.removeIf(row -> !VariablePath.ofKey(row.key()).path().startsWith(prefix));
-                    return Listing.of(KeyValue::key, VariableRoutes::stub).write(rows.stream(), call.query());
+                    return Listing.of("VariableStub", KeyValue::key, VariableRoutes::stub)
+                            .write(rows.stream(), call.query());
                 },
                 Table.KEY_VALUES);
     }

@@ -133,7 +133,9 @@ final class VolumeRoutes {
                             || !isAsked(query.text("node_id"), nodeId(volume, state))
                             || !isAsked(query.text("plugin_id"), pluginId(volume, state)));
                     return Listing.<Volume>of(
-                                    volume -> volume.namespace() + " " + volume.id(), volume -> stub(volume, state))
+                                    "VolumeStub",
+                                    volume -> volume.namespace() + " " + volume.id(),
+                                    volume -> stub(volume, state))
                             .write(rows.stream(), query);
                 },
                 Table.SETTINGS,
