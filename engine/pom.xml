@@ -50,6 +50,10 @@
       <artifactId>re2j</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
       <!-- Only for servers that keep what left the state: dev.steppe.archive. -->
       <groupId>net.openhft</groupId>
       <artifactId>chronicle-map</artifactId>

@@ -48,12 +48,13 @@ final class ArchitectureTest {
                     capacity         | DETERMINISTIC | model.*
                     state.table      | DETERMINISTIC | model.* capacity codec state.page
                     state            | DETERMINISTIC | model.* codec raft.api.machine state.page state.table
+                    keyvalue         | DETERMINISTIC | model.* command state
                     state.proposal   | DETERMINISTIC | model.* state
                     feasible         | DETERMINISTIC | model.* capacity state state.proposal state.table
                     reconcile        | DETERMINISTIC | model.*
                     verify           | DETERMINISTIC | model.* capacity feasible reconcile state state.proposal
                     applier          | DETERMINISTIC | model.* command state verify
-                    fsm              | DETERMINISTIC | model.* codec command feasible raft.api.machine reconcile state verify
+                    fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state verify
                     archive          | IO            | codec fsm model.placement model.retention raft.api.machine runtime
                     gateway          | DETERMINISTIC | model.* codec command transport
                     access           | AGENT         | model.* command fsm gateway state
@@ -63,9 +64,9 @@ final class ArchitectureTest {
                     rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal
                     planner          | DETERMINISTIC | model.* capacity feasible rank rank.preempt rank.score reconcile state state.proposal state.table
                     region.spi       | API           | model.job model.rollout
-                    region           | DETERMINISTIC | codec command model.job model.rollout region.spi state
+                    region           | DETERMINISTIC | codec command model.config model.job model.rollout region.spi state
                     server.planning  | IO            | applier model.job raft.node.flight
-                    leader           | AGENT         | model.* access applier codec command feasible fsm gateway planner raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
+                    leader           | AGENT         | model.* access applier codec command feasible fsm gateway keyvalue planner raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
                     multiregion      | DETERMINISTIC | model.* region.spi
                     server           | IO            | *
                     """);

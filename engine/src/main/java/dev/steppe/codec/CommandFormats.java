@@ -43,8 +43,10 @@ import dev.steppe.command.Command.TagVersion;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.model.placement.AllocationId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The format of each type of command. Some have an SBE message of their own. The others, and every new one, share the
@@ -55,6 +57,8 @@ public final class CommandFormats {
     private static final Map<Class<?>, CommandFormat<?>> BY_TYPE = new HashMap<>();
     private static final Map<Class<?>, ValueCodec.Putter<Command>> RARE_BY_TYPE = new HashMap<>();
     private static final Map<Integer, ValueCodec.Taker<? extends Command>> RARE_BY_CODE = new HashMap<>();
+
+    private static final Set<Integer> COMBINABLE_CODES = new HashSet<>();
 
     /** The content of a {@code RareCommand}. */
     static final ValueCodec<Command> RARE = ValueCodec.of(CommandFormats::putRare, CommandFormats::takeRare);
@@ -101,9 +105,7 @@ public final class CommandFormats {
             },
             in -> new PurgeJob(BasicCodecs.JOB_KEY.take(in), in.number()));
 
-    public static final CommandFormat<ScaleGroup> SCALE_GROUP = rare(
-            2,
-            ScaleGroup.class,
+    private static final ValueCodec<ScaleGroup> SCALING = ValueCodec.of(
             (command, out) -> {
                 BasicCodecs.JOB_KEY.put(command.job(), out);
                 out.text(command.group())
@@ -112,6 +114,8 @@ public final class CommandFormats {
                         .var(command.submitTimeMs());
             },
             in -> new ScaleGroup(BasicCodecs.JOB_KEY.take(in), in.text(), in.number(), in.var(), in.var()));
+
+    public static final CommandFormat<ScaleGroup> SCALE_GROUP = rare(2, ScaleGroup.class, SCALING::put, SCALING::take);
 
     public static final CommandFormat<RevertJob> REVERT_JOB = rare(
             3,
@@ -304,6 +308,55 @@ public final class CommandFormats {
             (command, out) -> out.var(command.originMs()).var(command.salt()),
             in -> new BeginEpoch(in.var(), in.var()));
 
+    public static final CommandFormat<Command.WithKeyValues> WITH_KEY_VALUES = rare(
+            25,
+            Command.WithKeyValues.class,
+            (command, out) -> {
+                putRare(command.command(), out);
+                WRITES.put(command.rows().writes(), out);
+            },
+            in -> new Command.WithKeyValues(takeCombinable(in), new WriteKeyValues(WRITES.take(in))));
+
+    public static final CommandFormat<Command.SubmitWithSource> SUBMIT_WITH_SOURCE = rare(
+            26,
+            Command.SubmitWithSource.class,
+            (command, out) -> {
+                SubmitJob submission = command.submission();
+                JobCodecs.JOB.put(submission.job(), out);
+                out.var(submission.checkIndex()).var(submission.submitTimeMs());
+                BasicCodecs.OPAQUE.put(command.source(), out);
+            },
+            in -> new Command.SubmitWithSource(
+                    new SubmitJob(JobCodecs.JOB.take(in), in.var(), in.var()), BasicCodecs.OPAQUE.take(in)));
+
+    public static final CommandFormat<Command.StageWithSource> STAGE_WITH_SOURCE = rare(
+            27,
+            Command.StageWithSource.class,
+            (command, out) -> {
+                StageJob stage = command.stage();
+                JobCodecs.JOB.put(stage.spec(), out);
+                out.var(stage.version()).var(stage.checkIndex());
+                RolloutCodecs.MEMBERSHIP.put(stage.membership(), out);
+                out.var(stage.submitTimeMs());
+                BasicCodecs.OPAQUE.put(command.source(), out);
+            },
+            in -> new Command.StageWithSource(
+                    new StageJob(
+                            JobCodecs.JOB.take(in), in.var(), in.var(), RolloutCodecs.MEMBERSHIP.take(in), in.var()),
+                    BasicCodecs.OPAQUE.take(in)));
+
+    public static final CommandFormat<Command.ScaleWithEvent> SCALE_WITH_EVENT = rare(
+            28,
+            Command.ScaleWithEvent.class,
+            (command, out) -> {
+                SCALING.put(command.scaling(), out);
+                BasicCodecs.OPAQUE.put(command.event(), out);
+            },
+            in -> new Command.ScaleWithEvent(SCALING.take(in), BasicCodecs.OPAQUE.take(in)));
+
+    public static final CommandFormat<Command.DeclareNamespaces> DECLARE_NAMESPACES =
+            rare(38, Command.DeclareNamespaces.class, (command, out) -> {}, in -> new Command.DeclareNamespaces());
+
     private CommandFormats() {}
 
     /** The format of {@code command}. */
@@ -326,6 +379,9 @@ public final class CommandFormats {
         if (RARE_BY_CODE.put(code, taker) != null) {
             throw Invariant.broken("two commands have the code", code);
         }
+        if (Command.Combinable.class.isAssignableFrom(type)) {
+            COMBINABLE_CODES.add(code);
+        }
         RARE_BY_TYPE.put(type, (command, out) -> {
             out.var(code);
             putter.put(type.cast(command), out);
@@ -342,7 +398,19 @@ public final class CommandFormats {
     }
 
     private static Command takeRare(WireReader in) throws MalformedBytes {
+        return takeRare(in.number(), in);
+    }
+
+    /** The code is checked before its fields are read, so that commands never nest deeper. */
+    private static Command.Combinable takeCombinable(WireReader in) throws MalformedBytes {
         int code = in.number();
+        if (!COMBINABLE_CODES.contains(code)) {
+            throw MalformedBytes.unsupported("no command that commits with key-values has the code " + code);
+        }
+        return (Command.Combinable) takeRare(code, in);
+    }
+
+    private static Command takeRare(int code, WireReader in) throws MalformedBytes {
         ValueCodec.Taker<? extends Command> taker = RARE_BY_CODE.get(code);
         if (taker == null) {
             throw MalformedBytes.unsupported("no rare command has the code " + code);

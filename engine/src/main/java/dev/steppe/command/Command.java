@@ -40,6 +40,9 @@ public sealed interface Command {
     /** A command of operators, which only the server's own process may propose. */
     sealed interface OfOperator extends Command {}
 
+    /** A command of operators that can be part of {@link WithKeyValues}. */
+    sealed interface Combinable extends OfOperator {}
+
     /** Registers nodes, or changes them. A known id keeps its ordinal and becomes ready. */
     record RegisterNodes(List<Node> nodes) implements OfClient {
         /** Takes an ordered copy. */
@@ -431,7 +434,7 @@ public sealed interface Command {
     record BeginEpoch(long originMs, long salt) implements Command {}
 
     /** Creates or changes a node pool. */
-    record PutNodePool(NodePool pool) implements OfOperator {
+    record PutNodePool(NodePool pool) implements Combinable {
         /** Refuses null. */
         public PutNodePool {
             Required.value("PutNodePool.pool", pool);
@@ -442,7 +445,7 @@ public sealed interface Command {
      * Removes a node pool; refused while a node is in it or a job that names it is under way. Pools that nodes are in
      * exist without being stored.
      */
-    record DropNodePool(String name) implements OfOperator {
+    record DropNodePool(String name) implements Combinable {
         /** Refuses null. */
         public DropNodePool {
             Required.value("DropNodePool.name", name);
@@ -450,7 +453,7 @@ public sealed interface Command {
     }
 
     /** Registers or changes a volume. */
-    record PutVolume(Volume volume) implements OfOperator {
+    record PutVolume(Volume volume) implements Combinable {
         /** Refuses null. */
         public PutVolume {
             Required.value("PutVolume.volume", volume);
@@ -458,13 +461,66 @@ public sealed interface Command {
     }
 
     /** Removes a volume; refused while it is claimed. */
-    record DropVolume(String namespace, String id) implements OfOperator {
+    record DropVolume(String namespace, String id) implements Combinable {
         /** Refuses null. */
         public DropVolume {
             Required.value("DropVolume.namespace", namespace);
             Required.value("DropVolume.id", id);
         }
     }
+
+    /**
+     * Applies a command together with key-value rows, all or nothing: the conditions of the writes are checked first,
+     * and the rows are written only if the command is accepted.
+     */
+    record WithKeyValues(Combinable command, WriteKeyValues rows) implements OfOperator {
+        /** Refuses null. */
+        public WithKeyValues {
+            Required.value("WithKeyValues.command", command);
+            Required.value("WithKeyValues.rows", rows);
+        }
+    }
+
+    /**
+     * Submits a job, and stores the file that it was made of if it is accepted.
+     *
+     * @param source a value of the table of job sources
+     */
+    record SubmitWithSource(SubmitJob submission, Opaque source) implements Command {
+        /** Refuses null. */
+        public SubmitWithSource {
+            Required.value("SubmitWithSource.submission", submission);
+            Required.value("SubmitWithSource.source", source);
+        }
+    }
+
+    /** The same for the version of a job of several regions. */
+    record StageWithSource(StageJob stage, Opaque source) implements Command {
+        /** Refuses null. */
+        public StageWithSource {
+            Required.value("StageWithSource.stage", stage);
+            Required.value("StageWithSource.source", source);
+        }
+    }
+
+    /**
+     * Scales a group, and adds an event to the job's scaling history if it is accepted.
+     *
+     * @param event an encoded scaling event
+     */
+    record ScaleWithEvent(ScaleGroup scaling, Opaque event) implements OfOperator {
+        /** Refuses null. */
+        public ScaleWithEvent {
+            Required.value("ScaleWithEvent.scaling", scaling);
+            Required.value("ScaleWithEvent.event", event);
+        }
+    }
+
+    /**
+     * From this entry on a namespace exists only with a row, and apply enforces its rules. Namespaces that are in use
+     * get a row. Without effect the second time.
+     */
+    record DeclareNamespaces() implements Command {}
 
     /**
      * Writes to the key-value table, all rows or none: nothing changes if the condition of any write does not hold, and

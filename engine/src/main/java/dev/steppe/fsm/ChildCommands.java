@@ -65,6 +65,9 @@ final class ChildCommands {
             return entry.refused(RefusalCode.PARENT_STOPPED, command.parent());
         }
         Refusal refusal = violation(rule, command);
+        if (refusal == null) {
+            refusal = Admission.check(entry.state(), parent.spec(), Admission.Request.DISPATCH);
+        }
         if (refusal != null) {
             return entry.refused(refusal);
         }
@@ -97,6 +100,10 @@ final class ChildCommands {
         JobKey key = keyOf(parent, PERIODIC + command.launchTimeMs() / 1_000);
         if (entry.state().job(key) != null) {
             return entry.done();
+        }
+        Refusal unadmitted = Admission.check(entry.state(), parent.spec(), Admission.Request.LAUNCH);
+        if (unadmitted != null) {
+            return entry.refused(unadmitted);
         }
         if (periodic.prohibitOverlap() && isAnyRunning(entry, parent)) {
             entry.state()

@@ -83,6 +83,11 @@ public final class CommandRules {
         return refusal != null ? refusal : violated(RefusalCode.KEY_INVALID, command.refusal());
     }
 
+    static @Nullable Refusal withKeyValues(Command.WithKeyValues command, ValidationContext context) {
+        Refusal refusal = CommandTable.of(command.command()).validate(command.command(), context);
+        return refusal != null ? refusal : keyValues(command.rows(), context);
+    }
+
     /**
      * Handlers skip missing nodes instead, because the leader's own proposals may name rows that were just collected.
      */

@@ -23,12 +23,19 @@ public final class CommandTable {
             row(CommandFormats.SUBMIT_JOBS, Role.LEADER)
                     .since(ApplyRule.SUBMISSIONS_SHARE_ENTRIES, "take several jobs at once")
                     .appliedWith((handlers, entry, command) -> handlers.jobs.submit(entry, command)),
+            row(CommandFormats.SUBMIT_WITH_SOURCE, Role.LEADER)
+                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
+                    .validatedBy((command, context) -> CommandRules.submission(command.submission(), context))
+                    .appliedWith(JobRecords::submit),
             row(CommandFormats.STOP_JOB, Role.JOB_OWNER)
                     .validatedBy(CommandRules::stop)
                     .appliedBy((entry, command) -> JobCommands.stop(entry, command.job())),
             row(CommandFormats.PURGE_JOB, Role.JOB_OWNER).appliedBy(JobCommands::purge),
             row(CommandFormats.SCALE_GROUP, Role.JOB_OWNER)
                     .appliedWith((handlers, entry, command) -> handlers.versions.scale(entry, command)),
+            row(CommandFormats.SCALE_WITH_EVENT, Role.OPERATOR)
+                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
+                    .appliedWith(JobRecords::scale),
             row(CommandFormats.REVERT_JOB, Role.JOB_OWNER)
                     .appliedWith((handlers, entry, command) -> handlers.versions.revert(entry, command)),
             row(CommandFormats.TAG_VERSION, Role.JOB_OWNER).appliedBy(VersionCommands::tag),
@@ -66,6 +73,9 @@ public final class CommandTable {
             row(CommandFormats.STAGE_JOB, Role.REGION)
                     .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategy)
                     .appliedWith((handlers, entry, command) -> handlers.rollouts.stage(entry, command)),
+            row(CommandFormats.STAGE_WITH_SOURCE, Role.REGION)
+                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
+                    .appliedWith(JobRecords::stage),
             row(CommandFormats.MOVE_ROLLOUT, Role.REGION)
                     .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategyVerb)
                     .appliedBy(RolloutCommands::move),
@@ -101,6 +111,13 @@ public final class CommandTable {
                     .validatedBy(CommandRules::keyValues)
                     .scopedBy(CommandRules::ownTaskStates)
                     .appliedBy(KeyValueCommands::write),
+            row(CommandFormats.WITH_KEY_VALUES, Role.OPERATOR)
+                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
+                    .validatedBy(CommandRules::withKeyValues)
+                    .appliedWith(KeyValueCommands::writeWith),
+            row(CommandFormats.DECLARE_NAMESPACES, Role.LEADER)
+                    .since(ApplyRule.JOBS_PASS_ADMISSION, "declare namespaces")
+                    .appliedBy(Namespaces::declare),
             row(CommandFormats.RAISE_LEVEL, Role.LEADER).appliedBy(SettingCommands::level),
             row(CommandFormats.BEGIN_EPOCH, Role.LEADER)
                     .since(ApplyRule.KEEPS_TIMELINE, "keep times")

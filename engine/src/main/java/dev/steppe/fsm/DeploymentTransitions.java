@@ -5,6 +5,7 @@ import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.RolloutStrategy;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
@@ -329,7 +330,9 @@ final class DeploymentTransitions {
         }
         long version = entry.nextVersion(deployment.job());
         JobVersion row = JobRows.next(current, spec, version, stable.specVersion(), hash, entry.index());
+        Opaque source = JobRecords.sourceOf(entry, deployment.job(), stable.version());
         entry.state().putJob(JobRows.submittedAt(row, stable.submitTimeMs()));
+        JobRecords.putSource(entry, deployment.job(), version, source);
         return "; rolling back to version " + stable.version();
     }
 }

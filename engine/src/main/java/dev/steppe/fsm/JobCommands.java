@@ -9,6 +9,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.refusal.Refusal;
@@ -43,8 +44,9 @@ final class JobCommands {
             return entry.refused(
                     RefusalCode.JOB_NEEDS_ROLLOUT, job.multiregion().regions().size());
         }
-        if (entry.state().config().rejectsJobs()) {
-            return entry.refused(RefusalCode.JOBS_REJECTED);
+        Refusal unadmitted = Admission.check(entry.state(), job, Admission.Request.SUBMIT);
+        if (unadmitted != null) {
+            return entry.refused(unadmitted);
         }
         refusal = conflict(entry, job.key(), command.checkIndex());
         return refusal != null ? refusal : register(entry, job, -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
@@ -83,6 +85,17 @@ final class JobCommands {
         }
         long evalId = entry.createEvaluation(row, trigger, 0, 0);
         return registered(entry, row, evalId);
+    }
+
+    /** Registers {@code job}, which is made of the version {@code origin} and keeps its source. */
+    CommandOutcome derive(EntryTx entry, Job job, JobVersion origin, long submitTimeMs, Trigger trigger) {
+        Opaque source = JobRecords.sourceOf(entry, job.key(), origin.version());
+        long specVersion = trigger == Trigger.JOB_SCALING ? -1 : origin.specVersion();
+        CommandOutcome outcome = register(entry, job, specVersion, submitTimeMs, trigger);
+        if (outcome instanceof CommandOutcome.JobRegistered registered) {
+            JobRecords.putSource(entry, job.key(), registered.version(), source);
+        }
+        return outcome;
     }
 
     /** Whether a submission with this hash creates no new version. */
@@ -130,6 +143,7 @@ final class JobCommands {
             return entry.done();
         }
         entry.state().purgeJob(key);
+        JobRecords.dropOrphans(entry, key);
         EvaluationRequest request = EvaluationRequest.of(current, Trigger.JOB_DEREGISTER);
         boolean isParent = current.spec().lineage().isParent();
         long evalId = isParent

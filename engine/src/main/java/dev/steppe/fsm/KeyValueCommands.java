@@ -6,7 +6,9 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import org.jspecify.annotations.Nullable;
 
 /** Writes to the key-value table. */
 final class KeyValueCommands {
@@ -16,17 +18,52 @@ final class KeyValueCommands {
         if (!entry.state().follows(ApplyRule.KEEPS_KEY_VALUES)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
-        String refusal = command.refusal();
-        if (!refusal.isEmpty()) {
-            return entry.refused(RefusalCode.KEY_INVALID, refusal);
+        CommandOutcome refusal = check(entry, command);
+        if (refusal != null) {
+            return refusal;
         }
+        store(entry, command);
+        return entry.done();
+    }
+
+    /** A transaction cannot roll back, so all that can refuse the rows is checked before the command is applied. */
+    static CommandOutcome writeWith(CommandHandlers handlers, EntryTx entry, Command.WithKeyValues command) {
+        if (!entry.state().follows(ApplyRule.COMMANDS_COMMIT_TOGETHER)) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
+        }
+        CommandOutcome refusal = check(entry, command.rows());
+        if (refusal != null) {
+            return refusal;
+        }
+        CommandOutcome outcome = CommandTable.of(command.command()).apply(handlers, entry, command.command());
+        if (!(outcome instanceof CommandOutcome.Refused)) {
+            store(entry, command.rows());
+        }
+        return outcome;
+    }
+
+    /** The outcome if the rows may not be written; null if they may. */
+    private static @Nullable CommandOutcome check(EntryTx entry, Command.WriteKeyValues command) {
+        String violation = command.refusal();
+        if (!violation.isEmpty()) {
+            return entry.refused(RefusalCode.KEY_INVALID, violation);
+        }
+        boolean isStrict = Namespaces.areDeclared(entry.state());
         for (Write write : command.writes()) {
             KeyValue current = entry.state().keyValue(write.key());
             long modifyIndex = current == null ? 0 : current.modifyIndex();
             if (write.ifIndex() != Command.ANY_INDEX && write.ifIndex() != modifyIndex) {
                 return new CommandOutcome.ConditionFailed(entry.index(), write.key(), modifyIndex);
             }
+            Refusal refusal = isStrict ? Namespaces.check(entry.state(), write) : null;
+            if (refusal != null) {
+                return entry.refused(refusal);
+            }
         }
+        return null;
+    }
+
+    private static void store(EntryTx entry, Command.WriteKeyValues command) {
         for (Write write : command.writes()) {
             if (write.kind() == Kind.PUT) {
                 entry.state().putKeyValue(write.key(), write.value(), entry.index());
@@ -34,6 +71,5 @@ final class KeyValueCommands {
                 entry.state().dropKeyValue(write.key(), entry.index());
             }
         }
-        return entry.done();
     }
 }

@@ -7,9 +7,11 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
@@ -191,13 +193,9 @@ final class RolloutCommands {
         if (spec.multiregion() == null) {
             return entry.refused(RefusalCode.STAGED_JOB_OF_ONE_REGION);
         }
-        if (entry.state().follows(ApplyRule.REGIONS_REFUSE_VERSIONS)) {
-            if (entry.state().config().rejectsJobs()) {
-                return entry.refused(RefusalCode.JOBS_REJECTED);
-            }
-            if (!SettingCommands.hasPool(entry, spec.nodePool())) {
-                return entry.refused(RefusalCode.JOB_POOL_MISSING, spec.nodePool());
-            }
+        Refusal unadmitted = Admission.check(entry.state(), spec, Admission.Request.STAGE);
+        if (unadmitted != null) {
+            return entry.refused(unadmitted);
         }
         RolloutMembership membership = command.membership();
         if (command.version() > VERSION_MAX || membership.maxParallel() < 0 || membership.stallAfterMs() < 0) {
@@ -239,9 +237,12 @@ final class RolloutCommands {
         Job spec = DeploymentTransitions.keepingScale(entry, current, staged.spec());
         long hash = spec.equals(staged.spec()) ? staged.specHash() : entry.specHash(spec);
         JobVersion row = JobRows.next(current, spec, staged.version(), staged.version(), hash, entry.index());
+        // Stored again below: the source of a first version is older than the job, like that of a purged one.
+        Opaque source = JobRecords.sourceOf(entry, pending.job(), staged.version());
         DeploymentTransitions.setStaged(entry, pending.job(), newest.above(pending.id()));
         DeploymentTransitions.cancelPending(entry, staged.covered(), StatusReason.SUPERSEDED);
         entry.state().putJob(JobRows.submittedAt(row, staged.submitTimeMs()));
+        JobRecords.putSource(entry, pending.job(), row.version(), source);
         DeploymentTransitions.cancelActive(entry, pending.job(), StatusReason.SUPERSEDED);
         Deployment running = DeploymentTransitions.move(
                 entry, armed(entry, pending, row), DeploymentStatus.RUNNING, StatusReason.NONE, "");

@@ -7,6 +7,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.volume.Volume;
 import org.jspecify.annotations.Nullable;
 
@@ -73,20 +74,7 @@ final class SettingCommands {
         return entry.done();
     }
 
-    /** Whether the pool is built in or stored, or has a node; a region without nodes may still get any pool. */
-    static boolean hasPool(EntryTx entry, String name) {
-        int nodeCount = entry.state().nodeCount();
-        boolean isStored = name.isEmpty()
-                || name.equals(Job.ALL_POOL)
-                || name.equals(Job.DEFAULT_POOL)
-                || entry.state().pools().stream().anyMatch(pool -> pool.name().equals(name));
-        for (int ordinal = 0; ordinal < nodeCount && !isStored; ordinal++) {
-            isStored = entry.state().nodeAt(ordinal).node().nodePool().equals(name);
-        }
-        return isStored || nodeCount == 0;
-    }
-
-    /** The first job that names the pool and is under way, or will start children; null if there is none. */
+    /** The first job that names the pool and is under way, staged, or a running parent; null if there is none. */
     private static @Nullable JobKey userOf(EntryTx entry, String pool) {
         JobKey[] first = new JobKey[1];
         entry.state().forEachJob(job -> {
@@ -97,6 +85,17 @@ final class SettingCommands {
                 first[0] = job.key();
             }
         });
+        if (entry.state().follows(ApplyRule.JOBS_PASS_ADMISSION)) {
+            entry.state().forEachOpenDeployment(deployment -> {
+                StagedSpec newest = entry.state().staged(deployment.job());
+                StagedSpec staged = newest == null ? null : newest.of(deployment.id());
+                if (first[0] == null
+                        && staged != null
+                        && staged.spec().nodePool().equals(pool)) {
+                    first[0] = deployment.job();
+                }
+            });
+        }
         return first[0];
     }
 
@@ -105,6 +104,9 @@ final class SettingCommands {
         Volume given = command.volume();
         if (given.namespace().isEmpty() || given.id().isEmpty()) {
             return entry.refused(RefusalCode.VOLUME_WITHOUT_ID);
+        }
+        if (Namespaces.areDeclared(entry.state()) && !Namespaces.exists(entry.state(), given.namespace())) {
+            return entry.refused(RefusalCode.VOLUME_NAMESPACE_MISSING, given.namespace());
         }
         Volume before = entry.state().volume(given.namespace(), given.id());
         if (before != null && before.kind() != given.kind()) {

@@ -5,8 +5,8 @@ import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.refusal.Refusal;
-import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
+import org.jspecify.annotations.Nullable;
 
 /** What apply would do with the submission of a job of one region, for dry runs. Stateless, any thread. */
 public final class SubmissionPreview {
@@ -14,10 +14,15 @@ public final class SubmissionPreview {
 
     /** Why the job would be refused although it breaks no rule itself, one sentence; empty if it would be stored. */
     public static String refusal(StateView state, Job job) {
-        Refusal refusal = state.config().rejectsJobs()
-                ? Refusal.of(RefusalCode.JOBS_REJECTED)
-                : JobCommands.kindChange(state.job(job.key()), job);
+        Refusal refusal = check(state, job);
         return refusal == null ? "" : refusal.message();
+    }
+
+    /** The same as a refusal; null if the job would be stored. */
+    public static @Nullable Refusal check(StateView state, Job job) {
+        Refusal refusal = JobCommands.kindChange(state.job(job.key()), job);
+        Admission.Request request = job.multiregion() == null ? Admission.Request.SUBMIT : Admission.Request.STAGE;
+        return refusal != null ? refusal : Admission.check(state, job, request);
     }
 
     /** The row that would be current afterwards: the stored one if the specification is unchanged. */

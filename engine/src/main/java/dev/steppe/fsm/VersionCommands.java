@@ -54,6 +54,12 @@ final class VersionCommands {
         if (outOfBounds != null) {
             return entry.refused(outOfBounds);
         }
+        Admission.Request request =
+                command.count() > group.count() ? Admission.Request.SCALE_UP : Admission.Request.SCALE_DOWN;
+        Refusal unadmitted = Admission.check(entry.state(), current.spec(), request);
+        if (unadmitted != null) {
+            return entry.refused(unadmitted);
+        }
         Deployment active = entry.state().activeDeployment(current);
         boolean isSpread = current.spec().multiregion() != null;
         boolean isRollingOut = active != null
@@ -76,7 +82,7 @@ final class VersionCommands {
         refusal = JobCommands.invalid(entry, scaled);
         return refusal != null
                 ? refusal
-                : jobs.register(entry, scaled, -1, command.submitTimeMs(), Trigger.JOB_SCALING);
+                : jobs.derive(entry, scaled, current, command.submitTimeMs(), Trigger.JOB_SCALING);
     }
 
     /**
@@ -146,7 +152,11 @@ final class VersionCommands {
         if (target.spec().multiregion() != null) {
             return entry.refused(RefusalCode.REVERT_NEEDS_ROLLOUT, command.job());
         }
-        return jobs.register(entry, target.spec(), target.specVersion(), command.submitTimeMs(), Trigger.JOB_REGISTER);
+        Refusal unadmitted = Admission.check(entry.state(), target.spec(), Admission.Request.REVERT);
+        if (unadmitted != null) {
+            return entry.refused(unadmitted);
+        }
+        return jobs.derive(entry, target.spec(), target, command.submitTimeMs(), Trigger.JOB_REGISTER);
     }
 
     private static CommandOutcome notKept(EntryTx entry, JobKey job, long version) {

@@ -60,6 +60,7 @@ import dev.steppe.gateway.GatewayMessage.WatchVariables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
@@ -89,6 +90,8 @@ public final class GatewayCodec {
     private static final int RENEW = 6;
     private static final int SUBMIT_ROLLOUT = 45;
     private static final int COMMAND_ROLLOUT = 46;
+    private static final int SUBMIT_WITH_SOURCE = 55;
+    private static final int SUBMIT_ROLLOUT_WITH_SOURCE = 56;
     private static final int ACCEPTED = 11;
     private static final int REFUSED = 12;
     private static final int BUSY = 13;
@@ -200,15 +203,20 @@ public final class GatewayCodec {
             writer.u8(PROPOSE).i64(propose.requestId());
             writer.nested(commands.encode(propose.command(), buffer, writer.offset() + Integer.BYTES));
         } else if (ask instanceof Submit submit) {
-            writer.u8(SUBMIT).i64(submit.requestId()).i64(submit.checkIndex()).i64(submit.submitTimeMs());
+            writer.u8(submit.source().lengthBytes() == 0 ? SUBMIT : SUBMIT_WITH_SOURCE)
+                    .i64(submit.requestId())
+                    .i64(submit.checkIndex())
+                    .i64(submit.submitTimeMs());
             writer.nested(jobs.encode(submit.job(), buffer, writer.offset() + Integer.BYTES));
+            putSource(submit.source());
         } else if (ask instanceof SubmitRollout submit) {
-            writer.u8(SUBMIT_ROLLOUT)
+            writer.u8(submit.source().lengthBytes() == 0 ? SUBMIT_ROLLOUT : SUBMIT_ROLLOUT_WITH_SOURCE)
                     .i64(submit.requestId())
                     .i64(submit.submitTimeMs())
                     .flag(submit.isForced());
             RolloutCodecs.CHECK_INDEXES.put(submit.checkIndexes(), writer);
             writer.nested(jobs.encode(submit.job(), buffer, writer.offset() + Integer.BYTES));
+            putSource(submit.source());
         } else if (ask instanceof CommandRollout command) {
             writer.u8(COMMAND_ROLLOUT).i64(command.requestId());
             writer.text(command.job().namespace()).text(command.job().id()).text(command.verb());
@@ -385,10 +393,11 @@ public final class GatewayCodec {
     private Ask decodeRequest(int kind, long requestId, DirectBuffer buffer) throws MalformedBytes {
         return switch (kind) {
             case PROPOSE -> new Propose(requestId, command(buffer));
-            case SUBMIT -> submit(requestId, buffer);
+            case SUBMIT, SUBMIT_WITH_SOURCE -> submit(requestId, buffer, kind == SUBMIT_WITH_SOURCE);
             case STEER ->
                 new Steer(requestId, new JobKey(reader.text(), reader.text()), reader.word(RolloutVerb.class));
-            case SUBMIT_ROLLOUT -> submitRollout(requestId, buffer);
+            case SUBMIT_ROLLOUT, SUBMIT_ROLLOUT_WITH_SOURCE ->
+                submitRollout(requestId, buffer, kind == SUBMIT_ROLLOUT_WITH_SOURCE);
             case COMMAND_ROLLOUT ->
                 new CommandRollout(
                         requestId,
@@ -422,17 +431,27 @@ public final class GatewayCodec {
         return command;
     }
 
-    private Submit submit(long requestId, DirectBuffer buffer) throws MalformedBytes {
-        long checkIndex = reader.i64();
-        long submitTimeMs = reader.i64();
-        return new Submit(requestId, job(buffer), checkIndex, submitTimeMs);
+    private void putSource(Opaque source) {
+        if (source.lengthBytes() > 0) {
+            BasicCodecs.OPAQUE.put(source, writer);
+        }
     }
 
-    private SubmitRollout submitRollout(long requestId, DirectBuffer buffer) throws MalformedBytes {
+    private Opaque takeSource(boolean hasSource) throws MalformedBytes {
+        return hasSource ? BasicCodecs.OPAQUE.take(reader) : Opaque.NONE;
+    }
+
+    private Submit submit(long requestId, DirectBuffer buffer, boolean hasSource) throws MalformedBytes {
+        long checkIndex = reader.i64();
+        long submitTimeMs = reader.i64();
+        return new Submit(requestId, job(buffer), checkIndex, submitTimeMs, takeSource(hasSource));
+    }
+
+    private SubmitRollout submitRollout(long requestId, DirectBuffer buffer, boolean hasSource) throws MalformedBytes {
         long submitTimeMs = reader.i64();
         boolean isForced = reader.flag();
         SortedMap<String, Long> checkIndexes = RolloutCodecs.CHECK_INDEXES.take(reader);
-        return new SubmitRollout(requestId, job(buffer), checkIndexes, isForced, submitTimeMs);
+        return new SubmitRollout(requestId, job(buffer), checkIndexes, isForced, submitTimeMs, takeSource(hasSource));
     }
 
     private Job job(DirectBuffer buffer) throws MalformedBytes {

@@ -46,11 +46,19 @@ public sealed interface GatewayMessage {
      * Submits a job; a job with a region block goes to the rollout watcher of this region.
      *
      * @param checkIndex see {@code Command.SubmitJob}; ignored for a job with a region block
+     * @param source the encoded file of the job, stored in the job's entry if that has room for it; empty = none. Only
+     *     for a region whose commands commit together: older servers cannot decode it
      */
-    record Submit(long requestId, Job job, long checkIndex, long submitTimeMs) implements Ask {
+    record Submit(long requestId, Job job, long checkIndex, long submitTimeMs, Opaque source) implements Ask {
         /** Refuses null. */
         public Submit {
             Required.value("Submit.job", job);
+            Required.value("Submit.source", source);
+        }
+
+        /** Without a source. */
+        public Submit(long requestId, Job job, long checkIndex, long submitTimeMs) {
+            this(requestId, job, checkIndex, submitTimeMs, Opaque.NONE);
         }
     }
 
@@ -70,14 +78,27 @@ public sealed interface GatewayMessage {
      * @param checkIndexes the job must not have changed in these regions since the answer that contained the index;
      *     other regions are not compared
      * @param isForced roll out although nothing would change
+     * @param source as for {@link Submit}; stored by each region of the job
      */
     record SubmitRollout(
-            long requestId, Job job, SortedMap<String, Long> checkIndexes, boolean isForced, long submitTimeMs)
+            long requestId,
+            Job job,
+            SortedMap<String, Long> checkIndexes,
+            boolean isForced,
+            long submitTimeMs,
+            Opaque source)
             implements Ask {
         /** Takes an ordered copy. */
         public SubmitRollout {
             Required.value("SubmitRollout.job", job);
             checkIndexes = Required.map("SubmitRollout.checkIndexes", checkIndexes);
+            Required.value("SubmitRollout.source", source);
+        }
+
+        /** Without a source. */
+        public SubmitRollout(
+                long requestId, Job job, SortedMap<String, Long> checkIndexes, boolean isForced, long submitTimeMs) {
+            this(requestId, job, checkIndexes, isForced, submitTimeMs, Opaque.NONE);
         }
     }
 

@@ -8,7 +8,6 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
-import dev.steppe.gateway.GatewayMessage.Submit;
 import dev.steppe.gateway.GatewayMessage.Unknown;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.rollout.VerbOutcome;
@@ -143,10 +142,6 @@ public final class FederationTasks {
     void onView(StateView view) {
         state.published(view, output);
         execute();
-    }
-
-    void submit(Submit request, Consumer<Answer> answered) {
-        submit(request.requestId(), new FederationState.Submission(request.job(), request.submitTimeMs()), answered);
     }
 
     void submit(long requestId, FederationState.Submission submission, Consumer<Answer> answered) {

@@ -4,6 +4,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.GarbageCollectionRules;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -11,7 +12,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.retention.Retention;
@@ -65,8 +65,8 @@ public final class GarbageCollector {
         DEPLOYMENTS,
         /** Scanned backwards: a removed node gives its ordinal to the last node. */
         NODES,
-        /** Scanned by their keys, after the allocations that they belong to. */
-        TASK_STATES
+        /** Scanned by their keys, after the rows that own them. */
+        KEY_VALUES
     }
 
     /** The rows that the next command names. */
@@ -139,7 +139,7 @@ public final class GarbageCollector {
         if (stage == Stage.RESTING) {
             begin(current, nowMs);
         }
-        boolean isTableDone = stage == Stage.TASK_STATES ? scanTaskStates(current, proposals) : scan(current, nowMs);
+        boolean isTableDone = stage == Stage.KEY_VALUES ? scanKeyValues(current, proposals) : scan(current, nowMs);
         if (batch.rowCount() > 0 && (isTableDone || batch.rowCount() >= BATCH_MAX_COUNT)) {
             propose(current, nowMs, proposals);
         }
@@ -177,7 +177,7 @@ public final class GarbageCollector {
     }
 
     private void advance(StateView current, long nowMs, Consumer<Command> proposals) {
-        if (stage != Stage.TASK_STATES) {
+        if (stage != Stage.KEY_VALUES) {
             stage = after(stage);
             nextOrdinal = stage == Stage.NODES ? current.nodeCount() - 1 : 0;
             return;
@@ -192,12 +192,12 @@ public final class GarbageCollector {
 
     private static Stage after(Stage stage) {
         return switch (stage) {
-            case RESTING, TASK_STATES -> Stage.JOBS;
+            case RESTING, KEY_VALUES -> Stage.JOBS;
             case JOBS -> Stage.ALLOCATIONS;
             case ALLOCATIONS -> Stage.EVALUATIONS;
             case EVALUATIONS -> Stage.DEPLOYMENTS;
             case DEPLOYMENTS -> Stage.NODES;
-            case NODES -> Stage.TASK_STATES;
+            case NODES -> Stage.KEY_VALUES;
         };
     }
 
@@ -218,14 +218,14 @@ public final class GarbageCollector {
         return false;
     }
 
-    /** Deletes what clients left about the tasks of allocations that are gone; returns whether all was scanned. */
-    private boolean scanTaskStates(StateView current, Consumer<Command> proposals) {
-        List<KeyValue> page = current.keyValues(TaskStateKeys.PREFIX, lastKey, LOOKS_MAX_COUNT);
+    /** Deletes the rows of typed tables whose owner is gone; returns whether all was scanned. */
+    private boolean scanKeyValues(StateView current, Consumer<Command> proposals) {
+        List<KeyValue> page = current.keyValues("", lastKey, LOOKS_MAX_COUNT);
         List<Write> deletions = new ArrayList<>();
-        for (KeyValue one : page) {
-            AllocationId id = TaskStateKeys.allocationOf(one.key());
-            if (id == null || current.allocation(id) == null) {
-                deletions.add(Write.delete(one.key(), Command.ANY_INDEX));
+        for (KeyValue row : page) {
+            if (Tables.isOrphan(current, row)) {
+                // A row that is written meanwhile has an owner again; the next pass then finds the others.
+                deletions.add(Write.delete(row.key(), row.modifyIndex()));
             }
         }
         if (!deletions.isEmpty()) {
@@ -237,7 +237,7 @@ public final class GarbageCollector {
 
     private int from(StateContent rows, int ordinal) {
         return switch (stage) {
-            case RESTING, TASK_STATES -> StateContent.NONE;
+            case RESTING, KEY_VALUES -> StateContent.NONE;
             case JOBS -> rows.jobFrom(ordinal);
             case ALLOCATIONS -> rows.allocationFrom(ordinal);
             case EVALUATIONS -> rows.evaluationFrom(ordinal);
@@ -248,8 +248,7 @@ public final class GarbageCollector {
 
     private void scan(StateContent rows, int ordinal, GarbageCollectionRules rules) {
         switch (stage) {
-            case RESTING, TASK_STATES ->
-                throw Invariant.broken("a row is scanned between two passes: ordinal", ordinal);
+            case RESTING, KEY_VALUES -> throw Invariant.broken("a row is scanned between two passes: ordinal", ordinal);
             case JOBS -> {
                 List<JobVersion> versions = rows.jobVersionsAt(ordinal);
                 if (!versions.isEmpty() && rules.isCollectable(versions.get(0))) {

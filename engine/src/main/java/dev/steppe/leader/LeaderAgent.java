@@ -48,8 +48,10 @@ public final class LeaderAgent implements WakeableAgent {
     private final NodeWatches nodeWatches = new NodeWatches();
     private final Authorizer authorizer = new Authorizer();
     private final GroupRequests group;
+    private final Autopilot autopilot;
     private VariableRequests variables;
     private @Nullable EpochStarter epochs;
+    private @Nullable NamespaceDeclaration namespaces;
     private MemberLinks members = MemberLinks.NONE;
     private LeaderRequests toLeader = toLeader();
     private boolean leading;
@@ -90,6 +92,7 @@ public final class LeaderAgent implements WakeableAgent {
         leaderTasks = parts.leaderTasks();
         handler = parts.handler();
         group = new GroupRequests(raft, inbox);
+        autopilot = new Autopilot(group, proposals);
         variables = new VariableRequests(VariableReader.NONE, inbox);
         seen = published.get();
     }
@@ -108,6 +111,11 @@ public final class LeaderAgent implements WakeableAgent {
     /** Sets who begins epochs; without, the state keeps no wall-clock times. Call it before the agent runs. */
     public void connect(EpochStarter starter) {
         epochs = starter;
+    }
+
+    /** Lets this server declare the region's namespaces when it leads. Call it before the agent runs. */
+    public void declareNamespaces() {
+        namespaces = new NamespaceDeclaration(proposals);
     }
 
     private LeaderRequests toLeader() {
@@ -158,6 +166,10 @@ public final class LeaderAgent implements WakeableAgent {
         if (epochs != null) {
             epochs.lead(levelUpgrade.level(), raft.logTimeMs());
         }
+        if (namespaces != null) {
+            namespaces.lead(seen, levelUpgrade.level(), raft.logTimeMs());
+        }
+        autopilot.lead(raft.logTimeMs());
         leaderTasks.lead(term, seen, raft.logTimeMs());
         federation.lead(term, seen);
         hasLed = true;
@@ -265,6 +277,8 @@ public final class LeaderAgent implements WakeableAgent {
         if (leading) {
             workCount += levelUpgrade.doWork(raft.logTimeMs());
             workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.logTimeMs());
+            workCount += namespaces == null ? 0 : namespaces.doWork(seen, levelUpgrade.level(), raft.logTimeMs());
+            workCount += autopilot.doWork(seen, raft.logTimeMs());
             workCount += leaderTasks.doWork(raft.logTimeMs());
             leaderTasks.expireNodes(handledUntilMs);
             workCount += federation.doWork() + group.doWork();

@@ -12,6 +12,7 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
@@ -31,6 +32,11 @@ import org.jspecify.annotations.Nullable;
  * by the leader agent; only called while this server leads.
  */
 public final class RequestHandler {
+    /** The copy of a job for a region also has what restores the submission. */
+    private static final int STAGED_JOB_COPIES = 3;
+    /** For the fields of a command besides its job and source. */
+    private static final int ENTRY_SPARE_BYTES = 1_024;
+
     private final String region;
     private final Proposals proposals;
     private final FederationTasks federation;
@@ -145,7 +151,10 @@ public final class RequestHandler {
             answered.accept(new Refused(submit.requestId(), refusal));
         } else if (submit.job().multiregion() != null) {
             submissions.flush();
-            federation.submit(submit, answered);
+            FederationState.Submission submission = new FederationState.Submission(submit.job(), submit.submitTimeMs());
+            federation.submit(submit.requestId(), submission.withSource(stagedSource(submit.source())), answered);
+        } else if (ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(level) && fits(submit.source(), 1)) {
+            propose(submit.requestId(), new Command.SubmitWithSource(command, submit.source()), answered);
         } else if (ApplyRule.SUBMISSIONS_SHARE_ENTRIES.holdsAt(level)) {
             submissions.add(submit.requestId(), command, validator.checkedBytes(), answered);
         } else {
@@ -159,10 +168,20 @@ public final class RequestHandler {
         if (refusal == null) {
             FederationState.Submission submission = new FederationState.Submission(
                     submit.job(), submit.submitTimeMs(), submit.checkIndexes(), submit.isForced());
-            federation.submit(submit.requestId(), submission, answered);
+            federation.submit(submit.requestId(), submission.withSource(stagedSource(submit.source())), answered);
         } else {
             answered.accept(new Refused(submit.requestId(), refusal));
         }
+    }
+
+    private Opaque stagedSource(Opaque source) {
+        return fits(source, STAGED_JOB_COPIES) ? source : Opaque.NONE;
+    }
+
+    /** Whether there is a source, and one entry has room for it beside copies of the job that was just validated. */
+    private boolean fits(Opaque source, int jobCopyCount) {
+        long entryBytes = (long) jobCopyCount * validator.checkedBytes() + source.lengthBytes() + ENTRY_SPARE_BYTES;
+        return source.lengthBytes() > 0 && entryBytes <= validator.maxEntryBytes();
     }
 
     private void propose(

@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.FederationOutput.Effect;
@@ -64,10 +65,21 @@ public final class FederationState {
      * @param checkIndexes the check indexes of regions in which the job must not have changed; may be empty
      * @param isForced roll out although nothing would change
      */
-    public record Submission(Job job, long submitTimeMs, SortedMap<String, Long> checkIndexes, boolean isForced) {
+    public record Submission(
+            Job job, long submitTimeMs, SortedMap<String, Long> checkIndexes, boolean isForced, Opaque source) {
         /** Takes an ordered copy. */
         public Submission {
             checkIndexes = OrderedCopy.of(checkIndexes);
+        }
+
+        /** A submission without a source. */
+        public Submission(Job job, long submitTimeMs, SortedMap<String, Long> checkIndexes, boolean isForced) {
+            this(job, submitTimeMs, checkIndexes, isForced, Opaque.NONE);
+        }
+
+        /** The same with the source that each region stores with its version. */
+        public Submission withSource(Opaque newSource) {
+            return new Submission(job, submitTimeMs, checkIndexes, isForced, newSource);
         }
 
         /** A submission without conditions. */
@@ -238,9 +250,10 @@ public final class FederationState {
         if (intent instanceof RolloutIntent.Look look) {
             requestViews(look, nowMs, output);
         } else if (intent instanceof RolloutIntent.Stage stage) {
-            Command command = new Command.StageJob(
+            Command.StageJob command = new Command.StageJob(
                     stage.spec(), stage.version(), stage.checkIndex(), stage.membership(), stage.submitTimeMs());
-            requestCommand(stage.requestId(), stage.region(), command, nowMs, output);
+            requestCommand(
+                    stage.requestId(), stage.region(), submissions.withSource(command, stage.region()), nowMs, output);
         } else if (intent instanceof RolloutIntent.Move move) {
             Command command = new Command.MoveRollout(
                     move.verb(), move.rolloutId(), move.job(), move.version(), move.reason(), directory.own());
@@ -287,7 +300,7 @@ public final class FederationState {
             send(
                     region,
                     intentId,
-                    command instanceof Command.StageJob,
+                    IntentRules.stageOf(command) != null,
                     id -> new CommandRequest(id, command),
                     nowMs,
                     output);
@@ -370,6 +383,7 @@ public final class FederationState {
             submissions.countPair(jobOf(one.request), region);
         }
         if (one.request instanceof ViewRequest && answer instanceof ViewAnswer viewAnswer) {
+            submissions.noteLevel(region, viewAnswer.view().level());
             onView(one.intentId, region, viewAnswer.view(), output);
         } else if (one.request instanceof CommandRequest && answer instanceof RegionMessage.CommandAnswer done) {
             output.addEvent(
@@ -383,8 +397,7 @@ public final class FederationState {
         if (request instanceof ViewRequest viewRequest) {
             return viewRequest.job();
         }
-        Command command = ((CommandRequest) request).command();
-        return command instanceof Command.StageJob stage ? stage.spec().key() : ((Command.MoveRollout) command).job();
+        return IntentRules.jobOf(((CommandRequest) request).command());
     }
 
     private void onView(long intentId, String region, @Nullable RegionView view, FederationOutput output) {

@@ -2,7 +2,6 @@ package dev.steppe.region;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.FederationOutput.Effect;
@@ -102,20 +101,15 @@ final class InboundRequests {
     }
 
     private CommandAnswer answer(CommandRequest commandRequest, CommandOutcome outcome, StateView view) {
-        String rolloutId = "";
-        JobKey job;
-        if (commandRequest.command() instanceof Command.MoveRollout move) {
-            rolloutId = move.rolloutId();
-            job = move.job();
-        } else {
-            job = ((Command.StageJob) commandRequest.command()).spec().key();
-        }
-        RegionView seen = RegionViews.of(own, view, job, rolloutId);
+        Command command = commandRequest.command();
+        String rolloutId = command instanceof Command.MoveRollout move ? move.rolloutId() : "";
+        RegionView seen = RegionViews.of(own, view, IntentRules.jobOf(command), rolloutId);
         if (outcome instanceof CommandOutcome.RolloutMoved moved) {
             return new CommandAnswer(commandRequest.id(), moved.outcome(), seen, refusal(moved));
         }
         if (outcome instanceof CommandOutcome.Refused refused) {
-            boolean isRepeated = commandRequest.command() instanceof Command.StageJob stage && isStaged(stage, view);
+            Command.StageJob stage = IntentRules.stageOf(command);
+            boolean isRepeated = stage != null && isStaged(stage, view);
             return isRepeated
                     ? new CommandAnswer(commandRequest.id(), VerbOutcome.ALREADY, seen, "")
                     : new CommandAnswer(commandRequest.id(), VerbOutcome.REFUSED, seen, refused.sentence());

@@ -1,10 +1,12 @@
 package dev.steppe.region;
 
 import dev.steppe.command.Command;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one region may request of another, checked both by the sender and by the receiver; see
@@ -15,13 +17,28 @@ final class IntentRules {
 
     /** Whether {@code command} may be written into the log of region {@code target} at the request of {@code from}. */
     static String refusal(Command command, String from, String target) {
-        if (command instanceof Command.StageJob stage) {
+        Command.StageJob stage = stageOf(command);
+        if (stage != null) {
             return stageRefusal(stage, target);
         }
         if (command instanceof Command.MoveRollout move) {
             return moveRefusal(move, from, target);
         }
         return "a region may stage a job and move a rollout in another one, nothing else";
+    }
+
+    /** What the command stages; null if it stages nothing. */
+    static Command.@Nullable StageJob stageOf(Command command) {
+        if (command instanceof Command.StageWithSource withSource) {
+            return withSource.stage();
+        }
+        return command instanceof Command.StageJob stage ? stage : null;
+    }
+
+    /** The job of a command that a region may request. */
+    static JobKey jobOf(Command command) {
+        Command.StageJob stage = stageOf(command);
+        return stage != null ? stage.spec().key() : ((Command.MoveRollout) command).job();
     }
 
     private static String stageRefusal(Command.StageJob stage, String target) {

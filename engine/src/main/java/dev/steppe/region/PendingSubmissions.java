@@ -1,9 +1,12 @@
 package dev.steppe.region;
 
 import dev.steppe.codec.JobCodec;
+import dev.steppe.command.Command;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.FederationState.Submission;
 import dev.steppe.region.spi.RolloutEvent;
@@ -19,10 +22,12 @@ final class PendingSubmissions {
     private static final class Open {
         private final long clientToken;
         private final JobKey job;
+        private final Opaque source;
         private final TreeMap<String, Integer> pairs = new TreeMap<>();
 
-        private Open(long clientToken, JobKey job) {
+        private Open(long clientToken, JobKey job, Opaque source) {
             this.clientToken = clientToken;
+            this.source = source;
             this.job = job;
         }
     }
@@ -32,6 +37,9 @@ final class PendingSubmissions {
     private final TreeMap<Long, Open> open = new TreeMap<>();
     /** Commands of operators that the watcher has not answered: the client's token by ticket. */
     private final TreeMap<Long, Long> commands = new TreeMap<>();
+
+    /** The level of each region, as of its last view. */
+    private final TreeMap<String, Integer> levels = new TreeMap<>();
 
     private long lastTicket;
 
@@ -51,7 +59,7 @@ final class PendingSubmissions {
             output.addEffect(new Effect.Refused(clientToken, refusal));
             return;
         }
-        open.put(++lastTicket, new Open(clientToken, job.key()));
+        open.put(++lastTicket, new Open(clientToken, job.key(), submission.source()));
         output.addEvent(new RolloutEvent.Submitted(
                 lastTicket,
                 job,
@@ -59,6 +67,22 @@ final class PendingSubmissions {
                 submission.submitTimeMs(),
                 submission.checkIndexes(),
                 submission.isForced()));
+    }
+
+    void noteLevel(String region, int level) {
+        levels.put(region, level);
+    }
+
+    /** {@code stage} with the source of its submission, if that has one and all servers of the region can decode it. */
+    Command withSource(Command.StageJob stage, String region) {
+        if (ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(levels.getOrDefault(region, 0))) {
+            for (Open submission : open.values()) {
+                if (submission.job.equals(stage.spec().key()) && submission.source.lengthBytes() > 0) {
+                    return new Command.StageWithSource(stage, submission.source);
+                }
+            }
+        }
+        return stage;
     }
 
     /** Passes an operator's command to the watcher. */

@@ -186,9 +186,7 @@ final class ServerWiring {
                 config.region(), validator, proposals, federation, leaderTasks, pendingRegistrations);
         LeaderAgent leader = new LeaderAgent(new LeaderAgent.Parts(
                 raft, leaderSignal, leaderInbox, views, published, proposals, federation, leaderTasks, handler));
-        leader.connect(world.variables());
-        leader.connect(
-                new EpochStarter(proposals, world.wallClock(), world.entropy().get()));
+        connectToWorld(leader, proposals);
         WatcherAgent watching = provider == null
                 ? null
                 : new WatcherAgent(
@@ -261,6 +259,15 @@ final class ServerWiring {
             }
         }
         return new RegionDirectory(config.region(), config.raft().memberId(), servers);
+    }
+
+    private void connectToWorld(LeaderAgent leader, Proposals proposals) {
+        leader.connect(world.variables());
+        if (world.declaresNamespaces()) {
+            leader.declareNamespaces();
+        }
+        leader.connect(
+                new EpochStarter(proposals, world.wallClock(), world.entropy().get()));
     }
 
     private @Nullable ExternalLinks forward(LeaderAgent leader) throws OperatingFault {

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param views receives each new view
  * @param watch receives the progress of entries and plans
  * @param variables reads variables for the tasks of clients
+ * @param declaresNamespaces whether this server makes its region refuse jobs in namespaces that nobody created; the
+ *     region then does so for good
  */
 public record ServerWorld(
         NanoClock clock,
@@ -39,7 +41,21 @@ public record ServerWorld(
         @Nullable Network network,
         ViewListener views,
         ServerWatch watch,
-        VariableReader variables) {
+        VariableReader variables,
+        boolean declaresNamespaces) {
+
+    /** For a region that accepts jobs in every namespace. */
+    public ServerWorld(
+            NanoClock clock,
+            EpochClock wallClock,
+            Supplier<Entropy> entropy,
+            HaltSwitch haltSwitch,
+            @Nullable Network network,
+            ViewListener views,
+            ServerWatch watch,
+            VariableReader variables) {
+        this(clock, wallClock, entropy, haltSwitch, network, views, watch, variables, false);
+    }
 
     /** Without a {@link VariableReader}. */
     public ServerWorld(
@@ -179,36 +195,48 @@ public record ServerWorld(
     /** A copy whose randomness follows from {@code seed}; each owner gets a stream of its own. */
     public ServerWorld seeded(long seed) {
         SeededEntropy root = new SeededEntropy(seed);
-        return new ServerWorld(clock, wallClock, root::split, haltSwitch, network, views, watch, variables);
+        return new ServerWorld(
+                clock, wallClock, root::split, haltSwitch, network, views, watch, variables, declaresNamespaces);
     }
 
     /** A copy with a network and a listener for views. */
     public ServerWorld with(Network newNetwork, ViewListener newViews) {
-        return new ServerWorld(clock, wallClock, entropy, haltSwitch, newNetwork, newViews, watch, variables);
+        return new ServerWorld(
+                clock, wallClock, entropy, haltSwitch, newNetwork, newViews, watch, variables, declaresNamespaces);
     }
 
     /** A copy with another listener for views. */
     public ServerWorld withViews(ViewListener newViews) {
-        return new ServerWorld(clock, wallClock, entropy, haltSwitch, network, newViews, watch, variables);
+        return new ServerWorld(
+                clock, wallClock, entropy, haltSwitch, network, newViews, watch, variables, declaresNamespaces);
     }
 
     /** A copy with another halt switch. */
     public ServerWorld with(HaltSwitch newSwitch) {
-        return new ServerWorld(clock, wallClock, entropy, newSwitch, network, views, watch, variables);
+        return new ServerWorld(
+                clock, wallClock, entropy, newSwitch, network, views, watch, variables, declaresNamespaces);
     }
 
     /** A copy with another wall clock. */
     public ServerWorld with(EpochClock newWallClock) {
-        return new ServerWorld(clock, newWallClock, entropy, haltSwitch, network, views, watch, variables);
+        return new ServerWorld(
+                clock, newWallClock, entropy, haltSwitch, network, views, watch, variables, declaresNamespaces);
     }
 
     /** A copy with a listener for the progress of entries and plans. */
     public ServerWorld with(ServerWatch newWatch) {
-        return new ServerWorld(clock, wallClock, entropy, haltSwitch, network, views, newWatch, variables);
+        return new ServerWorld(
+                clock, wallClock, entropy, haltSwitch, network, views, newWatch, variables, declaresNamespaces);
     }
 
     /** A copy with a reader of variables. */
     public ServerWorld with(VariableReader newVariables) {
-        return new ServerWorld(clock, wallClock, entropy, haltSwitch, network, views, watch, newVariables);
+        return new ServerWorld(
+                clock, wallClock, entropy, haltSwitch, network, views, watch, newVariables, declaresNamespaces);
+    }
+
+    /** A copy that {@link #declaresNamespaces}. */
+    public ServerWorld withDeclaredNamespaces() {
+        return new ServerWorld(clock, wallClock, entropy, haltSwitch, network, views, watch, variables, true);
     }
 }

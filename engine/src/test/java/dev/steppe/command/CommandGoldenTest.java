@@ -236,6 +236,21 @@ final class CommandGoldenTest {
                         new Command.DispatchJob(SHOP, new TreeMap<>(Map.of("order", "7")), Opaque.of("x"), 61_000),
                         "once"),
                 new Command.LaunchPeriodic(SHOP, 61_000),
+                new Command.WithKeyValues(
+                        new Command.DropNodePool("gpu"),
+                        new Command.WriteKeyValues(List.of(Write.delete("node-pool/gpu", 41)))),
+                new Command.SubmitWithSource(new Command.SubmitJob(job(), 41, 61_000), Opaque.of("{}")),
+                new Command.StageWithSource(
+                        new Command.StageJob(
+                                job(),
+                                3,
+                                41,
+                                new RolloutMembership(
+                                        "r1", "east", List.of("east", "west"), 1, OnFailure.DEFAULT, 99, 5_000, 0),
+                                61_000),
+                        Opaque.of("{}")),
+                new Command.ScaleWithEvent(new Command.ScaleGroup(SHOP, "web", 4, 41, 61_000), Opaque.of("{}")),
+                new Command.DeclareNamespaces(),
                 new Command.MarkAllocations(
                         List.of(AllocationId.of(4, 12, 1)),
                         new History.Transition(true, false, false, true),

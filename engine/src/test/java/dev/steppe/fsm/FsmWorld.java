@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -18,6 +19,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
@@ -56,6 +58,12 @@ final class FsmWorld {
         return new FsmWorld(StateStore.ofEmptyLog());
     }
 
+    static FsmWorld atLevel1() {
+        FsmWorld world = atLevel0();
+        world.apply(new Command.RaiseLevel(1));
+        return world;
+    }
+
     CommandOutcome apply(Command command) {
         index++;
         return fsm.apply(at.at(index, TERM, index * 10), command);
@@ -69,6 +77,18 @@ final class FsmWorld {
         long hash = fsm.stateHash();
         assertEquals(code, apply(command, CommandOutcome.Refused.class).code());
         assertEquals(hash, fsm.stateHash(), "a refused command changed something");
+    }
+
+    /** The command is refused, and changes nothing. */
+    void refuses(Command command, RefusalCode code) {
+        long hash = fsm.stateHash();
+        assertEquals(
+                code, apply(command, CommandOutcome.Refused.class).refusal().code());
+        assertEquals(hash, fsm.stateHash(), "a refused command changed something");
+    }
+
+    CommandOutcome write(Write... writes) {
+        return apply(new Command.WriteKeyValues(List.of(writes)));
     }
 
     StateTx state() {

@@ -10,9 +10,19 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.keyvalue.JobSource;
+import dev.steppe.keyvalue.NamespacedName;
+import dev.steppe.keyvalue.NodePoolDetails;
+import dev.steppe.keyvalue.ScalingHistory;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.keyvalue.VariableLock;
+import dev.steppe.keyvalue.VolumeDetails;
+import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -30,6 +40,7 @@ import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The collector and the state machine to which it proposes, over hours of log time. */
@@ -118,6 +129,37 @@ final class GarbageCollectorTest {
         passUntil(3 * HOUR_MS / 2);
         assertNull(view.keyValue(TaskStateKeys.of(ids.get(0))));
         assertNotNull(view.keyValue("namespace/web"));
+    }
+
+    @Test
+    void deletesTheRowsOfEveryTableWhoseOwnerIsGone() {
+        Job job = StateSamples.job("shop", 0, 100);
+        apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        apply(new Command.PutNodePool(NodePool.of("gpu")));
+        JobSource source = new JobSource("job {}", "hcl2", new TreeMap<>(), "");
+        NamespacedName held = new NamespacedName("default", "held");
+        NamespacedName ended = new NamespacedName("default", "ended");
+        List<Write> owned = List.of(
+                JobSource.TABLE.put(new JobSource.Key(job.key(), 0), source, 0),
+                ScalingHistory.TABLE.put(job.key(), ScalingHistory.EMPTY, 0),
+                NodePoolDetails.TABLE.put("gpu", NodePoolDetails.NONE, 0),
+                Tables.VARIABLES.put(held, Opaque.of("x"), 0),
+                Tables.VARIABLES.put(ended, Opaque.of("x"), 0),
+                VariableLock.TABLE.put(held, new VariableLock("id", HOUR_MS, 0, 0), 0),
+                Write.put("of/an/embedder", Opaque.of("x"), 0));
+        apply(new Command.WriteKeyValues(owned));
+        apply(new Command.WriteKeyValues(List.of(
+                JobSource.TABLE.put(new JobSource.Key(job.key(), 1), source, 0),
+                JobSource.TABLE.put(new JobSource.Key(JobKey.of("purged"), 0), source, 0),
+                ScalingHistory.TABLE.put(JobKey.of("purged"), ScalingHistory.EMPTY, 0),
+                NodePoolDetails.TABLE.put("dropped", NodePoolDetails.NONE, 0),
+                VolumeDetails.TABLE.put(new NamespacedName("default", "dropped"), VolumeDetails.NONE, 0),
+                VariableLock.TABLE.put(ended, new VariableLock("id", 10_000, 15_000, 0), 0))));
+        collector.start(view, nowMs);
+        passUntil(HOUR_MS / 2);
+        assertEquals(
+                owned.stream().map(Write::key).sorted().toList(),
+                view.keyValues("", "", 100).stream().map(KeyValue::key).toList());
     }
 
     /** The end of an allocation is waited for a day. */

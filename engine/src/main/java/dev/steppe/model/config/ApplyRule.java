@@ -133,6 +133,18 @@ public enum ApplyRule {
     SUBMISSIONS_SHARE_ENTRIES(1),
 
     /**
+     * A command may carry key-value rows that are written only if it is accepted, and a version that is made of another
+     * one keeps its source. Before, such rows had an entry of their own.
+     */
+    COMMANDS_COMMIT_TOGETHER(2),
+
+    /**
+     * A job passes one admission however it arrives, and a region may declare its namespaces, which apply then
+     * enforces. Before, apply knew no namespaces, and a region that took no jobs still scaled, reverted and dispatched.
+     */
+    JOBS_PASS_ADMISSION(2),
+
+    /**
      * Leaders begin epochs, and the state keeps the wall-clock times of its entries. Before, the command is refused.
      */
     KEEPS_TIMELINE(2);

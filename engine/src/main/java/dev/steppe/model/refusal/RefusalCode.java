@@ -47,7 +47,16 @@ public enum RefusalCode {
     // Jobs
     JOB_INVALID(Category.INVALID_JOB, "{violation}"),
     JOBS_REJECTED(Category.WRONG_STATE, "the region takes no jobs; set RejectJobRegistration to false to let it"),
-    JOB_POOL_MISSING(Category.INVALID_JOB, "node pool {pool} does not exist here; create it, or name another one"),
+    JOB_POOL_MISSING(
+            Category.INVALID_JOB, "node pool {pool} does not exist here; create it, or name another one in job {job}"),
+    JOB_NAMESPACE_MISSING(Category.INVALID_JOB, "job \"{job}\" is in nonexistent namespace \"{namespace}\""),
+    DRIVER_NOT_ALLOWED(
+            Category.INVALID_JOB,
+            "task \"{task}\" uses driver \"{driver}\", which namespace \"{namespace}\" does not allow"),
+    NETWORK_MODE_NOT_ALLOWED(
+            Category.INVALID_JOB,
+            "group \"{group}\" has network mode \"{mode}\", which namespace \"{namespace}\" does not allow"),
+    SCALING_EVENT_UNREADABLE(Category.INVALID_REQUEST, "the scaling event cannot be read; nothing was changed"),
     CHILD_NAME_INVALID(Category.INVALID_JOB, "the name of a child must have 1 to {limit} characters, and has {length}"),
     JOB_NOT_PARAMETERIZED(Category.WRONG_STATE, "job {job} is not parameterized"),
     PARENT_STOPPED(Category.WRONG_STATE, "job {job} is stopped; submit it again to start children"),
@@ -155,6 +164,15 @@ public enum RefusalCode {
             Category.INVALID_JOB,
             "version {version}, max_parallel {parallel}, stall after {stall} ms: none may be negative, the"
                     + " version at most {limit}"),
+
+    // Namespaces
+    NAMESPACE_NOT_FOUND(Category.NOT_FOUND, "namespace \"{namespace}\" does not exist"),
+    NAMESPACE_BUILT_IN(Category.WRONG_STATE, "namespace \"{namespace}\" always exists and cannot be deleted"),
+    NAMESPACE_IN_USE(Category.WRONG_STATE, "namespace \"{namespace}\" has {content}; remove them first"),
+    NAMESPACE_UNREADABLE(
+            Category.WRONG_STATE, "the stored rules of namespace \"{namespace}\" cannot be read; write it again"),
+    VARIABLE_NAMESPACE_MISSING(Category.INVALID_REQUEST, "variable {path} is in nonexistent namespace \"{namespace}\""),
+    VOLUME_NAMESPACE_MISSING(Category.INVALID_REQUEST, "Namespace \"{namespace}\" does not exist; create it first"),
 
     // Node pools and volumes
     POOL_NOT_WRITABLE(

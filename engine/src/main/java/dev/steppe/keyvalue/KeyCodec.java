@@ -1,0 +1,65 @@
+package dev.steppe.keyvalue;
+
+import dev.steppe.model.job.JobKey;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the keys of a table to the text after its prefix.
+ *
+ * @param <K> what identifies a row
+ */
+public final class KeyCodec<K> {
+    /** The text is the key. */
+    static final KeyCodec<String> NAME = new KeyCodec<>(name -> name, text -> text);
+
+    /** The table has one row, whose key is the empty text. */
+    static final KeyCodec<String> SINGLE = new KeyCodec<>(name -> name, text -> text.isEmpty() ? text : null);
+
+    private final Function<K, String> encoder;
+    private final Function<String, @Nullable K> decoder;
+
+    KeyCodec(Function<K, String> encoder, Function<String, @Nullable K> decoder) {
+        this.encoder = encoder;
+        this.decoder = decoder;
+    }
+
+    String encode(K key) {
+        return encoder.apply(key);
+    }
+
+    /** Null unless {@link #encode} yields {@code text} for some key. */
+    @Nullable
+    K decode(String text) {
+        K key = decoder.apply(text);
+        return key != null && encode(key).equals(text) ? key : null;
+    }
+
+    /** {@code NAMESPACE/ID/}, with the slashes in both escaped, so that no job's text begins with another's. */
+    static String ofJob(JobKey job) {
+        return escaped(job.namespace()) + "/" + escaped(job.id()) + "/";
+    }
+
+    /** The job whose {@link #ofJob} the text begins with; null if there is none. */
+    static @Nullable JobKey jobOf(String text) {
+        String[] parts = text.split("/", -1);
+        return parts.length == 3 ? new JobKey(unescaped(parts[0]), unescaped(parts[1])) : null;
+    }
+
+    /** The decimal number; -1 if the text is none. */
+    static long numberOf(String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException noNumber) {
+            return -1;
+        }
+    }
+
+    private static String escaped(String name) {
+        return name.replace("%", "%25").replace("/", "%2F");
+    }
+
+    private static String unescaped(String name) {
+        return name.replace("%2F", "/").replace("%25", "%");
+    }
+}

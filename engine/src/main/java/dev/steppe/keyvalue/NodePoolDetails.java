@@ -1,0 +1,35 @@
+package dev.steppe.keyvalue;
+
+import dev.steppe.base.Required;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.state.StateReads;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What scheduling does not need of a stored node pool. */
+public record NodePoolDetails(SortedMap<String, String> meta) {
+    /** Of a pool without a row. */
+    public static final NodePoolDetails NONE = new NodePoolDetails(new TreeMap<>());
+
+    /** By the name of the pool, which owns the row. */
+    public static final KeyValueTable<String, NodePoolDetails> TABLE = new KeyValueTable<>(
+            "node-pool/",
+            KeyCodec.NAME,
+            RowCodec.json(
+                    1,
+                    details -> new JsonFields().putUnlessEmpty("Meta", details.meta),
+                    fields -> new NodePoolDetails(fields.textMap("Meta"))),
+            NodePoolDetails::isOwnerGone);
+
+    /** Takes an ordered copy. */
+    public NodePoolDetails {
+        meta = Required.map("NodePoolDetails.meta", meta);
+    }
+
+    /** Where commands do not commit together, the row is written before its pool. */
+    private static boolean isOwnerGone(StateReads state, String name, KeyValue row) {
+        return state.follows(ApplyRule.COMMANDS_COMMIT_TOGETHER)
+                && state.pools().stream().noneMatch(pool -> pool.name().equals(name));
+    }
+}

@@ -1,0 +1,62 @@
+package dev.steppe.keyvalue;
+
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Opaque;
+import java.util.function.Function;
+
+/**
+ * Maps the values of a table to stored bytes. Every server must be able to read what is written, so a new version is
+ * written only from the {@linkplain ApplyRule level} on that introduces it.
+ *
+ * @param <V> what a row holds
+ */
+public final class RowCodec<V> {
+    /** Text in UTF-8. */
+    static final RowCodec<String> TEXT = new RowCodec<>(Opaque::of, Opaque::text);
+
+    /** Bytes whose format and version belong to their writer. */
+    static final RowCodec<Opaque> BYTES = new RowCodec<>(bytes -> bytes, bytes -> bytes);
+
+    /** Absent at version 1. */
+    private static final String VERSION = "$version";
+
+    private final Function<V, Opaque> encoder;
+    private final Function<Opaque, V> decoder;
+
+    private RowCodec(Function<V, Opaque> encoder, Function<Opaque, V> decoder) {
+        this.encoder = encoder;
+        this.decoder = decoder;
+    }
+
+    /**
+     * A JSON object. Unknown fields are ignored, so an optional field needs no new version.
+     *
+     * @param version the one that is written; later ones are unreadable, and {@code reader} must accept earlier ones
+     */
+    static <V> RowCodec<V> json(int version, Function<V, JsonFields> writer, Function<JsonFields, V> reader) {
+        return new RowCodec<>(
+                value -> {
+                    JsonFields fields = writer.apply(value);
+                    return (version == 1 ? fields : fields.put(VERSION, version)).bytes();
+                },
+                bytes -> {
+                    JsonFields fields = JsonFields.parse(bytes.text());
+                    long stored = fields.isNumber(VERSION) ? fields.number(VERSION) : 1;
+                    if (stored > version) {
+                        throw new IllegalArgumentException("it has version " + stored
+                                + ", and this build knows versions up to " + version + "; start a newer build");
+                    }
+                    return reader.apply(fields);
+                });
+    }
+
+    /** The bytes to store. */
+    public Opaque encode(V value) {
+        return encoder.apply(value);
+    }
+
+    /** Throws {@link IllegalArgumentException} with the reason if the bytes are no value. */
+    public V decode(Opaque bytes) {
+        return decoder.apply(bytes);
+    }
+}

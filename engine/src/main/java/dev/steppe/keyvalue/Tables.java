@@ -1,0 +1,62 @@
+package dev.steppe.keyvalue;
+
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.state.StateReads;
+import java.util.List;
+
+/** All tables. A table whose values are a record is defined in that record. */
+public final class Tables {
+    /** Variables, encrypted by the agent, whose first byte is a version. They keep their namespace from deletion. */
+    public static final KeyValueTable<NamespacedName, Opaque> VARIABLES =
+            new KeyValueTable<>("variable/", NamespacedName.CODEC, RowCodec.BYTES, KeyValueTable.Owner.none());
+
+    /**
+     * Where each server has its HTTP API, {@code HOST:PORT} by member id. Members are not part of the state, so it is
+     * the leader's autopilot that removes the row of a former member.
+     */
+    public static final KeyValueTable<Integer, String> SERVER_ADDRESSES = new KeyValueTable<>(
+            "operator/http/",
+            new KeyCodec<>(String::valueOf, text -> (int) KeyCodec.numberOf(text)),
+            RowCodec.TEXT,
+            KeyValueTable.Owner.none());
+
+    /** The states of an allocation's tasks, in the JSON of the HTTP API. The allocation owns the row. */
+    public static final KeyValueTable<AllocationId, String> TASK_STATES = new KeyValueTable<>(
+            TaskStateKeys.PREFIX,
+            new KeyCodec<>(AllocationId::toString, text -> TaskStateKeys.allocationOf(TaskStateKeys.PREFIX + text)),
+            RowCodec.TEXT,
+            (state, id, row) -> state.allocation(id) == null);
+
+    /** One row without a value, whose key is the empty text: the region has declared its namespaces. */
+    public static final KeyValueTable<String, Opaque> NAMESPACES_DECLARED = new KeyValueTable<>(
+            "operator/namespaces-declared", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
+
+    /** Every table: what the garbage collector scans, and what must have a golden file. */
+    public static final List<KeyValueTable<?, ?>> ALL = List.of(
+            Namespace.TABLE,
+            NAMESPACES_DECLARED,
+            NodePoolDetails.TABLE,
+            VolumeDetails.TABLE,
+            VARIABLES,
+            VariableLock.TABLE,
+            JobSource.TABLE,
+            ScalingHistory.TABLE,
+            AutopilotConfig.TABLE,
+            SERVER_ADDRESSES,
+            TASK_STATES);
+
+    private Tables() {}
+
+    /** Whether the row is of a table, and its owner is gone. */
+    public static boolean isOrphan(StateReads state, KeyValue row) {
+        for (KeyValueTable<?, ?> table : ALL) {
+            if (table.isOrphan(state, row)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
