@@ -259,7 +259,7 @@ final class JobWrites {
         Region region = submitted.region();
         Job job = submitted.job();
         new Namespaces(region.feed().state()).admit(job);
-        checkIndex(submitted);
+        EnforcedIndex.check(region, job, submitted.checkIndex());
         return register(
                 region,
                 job,
@@ -325,22 +325,6 @@ final class JobWrites {
             }
         }
         return 0;
-    }
-
-    /** A rollout ignores the check index of a submission; for a job of one region, apply compares it. */
-    private static void checkIndex(Submitted submitted) {
-        long wanted = submitted.checkIndex();
-        if (wanted < 0 || submitted.job().multiregion() == null) {
-            return;
-        }
-        JobKey key = submitted.job().key();
-        JobVersion now = new JobWriter(submitted.region().feed().state().rows()).newest(key);
-        long index = now == null ? 0 : now.indexes().jobModifyIndex();
-        if (index != wanted) {
-            throw submitted
-                    .region()
-                    .refused(Refusal.of(RefusalCode.JOB_INDEX_CONFLICT, key, wanted, index), Operation.OTHER);
-        }
     }
 
     /** No evaluation was created. */

@@ -69,6 +69,12 @@ final class ServerGroupTest {
                     server.await("/v1/status/leader", leader -> leader.asText().equals(address));
                 }
             }
+            for (ApiClient server : servers) { // Two of them forward to the leader.
+                ApiClient.Reply refused =
+                        server.send("PUT", "/v1/job/web/scale", "{\"Target\": {\"Group\": \"no\"}, \"Count\": 1}");
+                assertEquals("task group \"no\" specified for scaling does not exist in job", refused.text());
+                assertEquals(400, refused.status());
+            }
             removesAServer(servers, first);
             deletesAnEvaluation(servers.get(0));
             servers.get(0).done("DELETE", "/v1/job/web?purge=true", "");
