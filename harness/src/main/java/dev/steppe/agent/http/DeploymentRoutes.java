@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.DeploymentWriter;
 import dev.steppe.agent.api.IdPrefix;
+import dev.steppe.agent.http.RefusalResponses.Operation;
 import dev.steppe.agent.http.Region.Done;
 import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
@@ -18,6 +19,9 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutVerb;
@@ -123,10 +127,12 @@ final class DeploymentRoutes {
         return row;
     }
 
-    private static Deployment open(Call call, String verb) {
+    private static Deployment open(Call call, Operation operation) {
         Deployment row = existing(call);
         if (row.status().isTerminal()) {
-            throw new RequestRefused(ERROR, "can't " + verb + " terminal deployment");
+            Refusal refusal = Refusal.of(
+                    RefusalCode.DEPLOYMENT_TERMINAL, row.id(), row.status().text());
+            throw call.region().refused(refusal, operation);
         }
         return row;
     }
@@ -146,7 +152,7 @@ final class DeploymentRoutes {
             }
             ObjectNode node = JsonNodeFactory.instance.objectNode();
             node.put("EvalID", call.region().ids().evaluationText(evaluation));
-            node.put("EvalCreateIndex", evaluation == 0 ? 0 : evaluation >>> 16);
+            node.put("EvalCreateIndex", Evaluation.indexOf(evaluation));
             node.put("DeploymentModifyIndex", after == null ? index : after.modifyIndex());
             node.put("RevertedJobVersion", revertedTo);
             node.put("Index", index);
@@ -166,11 +172,11 @@ final class DeploymentRoutes {
     }
 
     private static CompletionStage<Written> fail(Call call) {
-        return steer(call, open(call, "fail"), RolloutVerb.FAIL);
+        return steer(call, open(call, Operation.FAIL), RolloutVerb.FAIL);
     }
 
     private static CompletionStage<Written> unblock(Call call) {
-        Deployment row = open(call, "unblock");
+        Deployment row = open(call, Operation.UNBLOCK);
         boolean isWaiting = row.status() == DeploymentStatus.BLOCKED || row.status() == DeploymentStatus.UNBLOCKING;
         if (isWaiting) {
             return steer(call, row, RolloutVerb.UNBLOCK);
@@ -181,12 +187,12 @@ final class DeploymentRoutes {
 
     private static CompletionStage<Written> pause(Call call) {
         boolean isPaused = call.json().path("Pause").asBoolean();
-        Deployment row = open(call, isPaused ? "pause" : "resume");
+        Deployment row = open(call, isPaused ? Operation.PAUSE : Operation.RESUME);
         return written(call, row, call.region().propose(new Command.PauseDeployment(row.id(), isPaused)));
     }
 
     private static CompletionStage<Written> promote(Call call) {
-        Deployment row = open(call, "promote");
+        Deployment row = open(call, Operation.PROMOTE);
         List<String> groups = new ArrayList<>();
         JsonNode body = call.optionalJson();
         if (!body.path("All").asBoolean()) {
@@ -196,7 +202,7 @@ final class DeploymentRoutes {
     }
 
     private static CompletionStage<Written> setHealth(Call call) {
-        Deployment row = open(call, "set health of allocations for a");
+        Deployment row = open(call, Operation.SET_HEALTH);
         JsonNode body = call.json();
         RegionState state = call.region().feed().state();
         CompletionStage<Done> done = CompletableFuture.completedFuture(new Done(0, -1, state));
@@ -206,7 +212,7 @@ final class DeploymentRoutes {
                 AllocationId id = state.rows().ids().allocation(text.asText());
                 Allocation allocation = id == null ? null : state.view().allocation(id);
                 if (allocation == null || allocation.origin().deploymentId() != row.id()) {
-                    throw new RequestRefused(ERROR, "unknown alloc " + text.asText());
+                    throw new RequestRefused(ERROR, "unknown alloc \"" + text.asText() + "\"");
                 }
                 Report report = new Report(allocation.id(), allocation.status().client(), health);
                 Command command = new ReportAllocations(allocation.nodeId(), List.of(report));

@@ -8,11 +8,14 @@ import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.EvaluationLinks;
 import dev.steppe.agent.api.EvaluationWriter;
 import dev.steppe.agent.api.IdPrefix;
+import dev.steppe.agent.http.RefusalResponses.Operation;
 import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateContent;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +27,6 @@ import java.util.function.Predicate;
 /** Routes of evaluations. */
 final class EvaluationRoutes {
     private static final int BAD_REQUEST = 400;
-    private static final int NOT_FOUND = 404;
     /** Evaluations that one request deletes by a filter; clients repeat it until none is left. */
     private static final int DELETED_MAX = 1_000;
 
@@ -96,7 +98,7 @@ final class EvaluationRoutes {
         for (JsonNode id : body.path("EvalIDs")) {
             long number = state.rows().ids().evaluation(id.asText());
             if (state.view().evaluation(number) == null) {
-                throw new RequestRefused(NOT_FOUND, "eval not found: " + id.asText());
+                throw call.region().refused(Refusal.of(RefusalCode.EVALUATION_NOT_FOUND, number), Operation.OTHER);
             }
             ids.add(number);
         }
