@@ -31,12 +31,13 @@ record TaskDirectories(Path root) {
     }
 
     Directories of(String task) {
-        return new Directories(root.resolve(task), shared(), log(task, false), log(task, true));
+        return new Directories(
+                root.resolve(TaskFileNames.directory(task)), shared(), log(task, false), log(task, true));
     }
 
     /** The file that a task's output is appended to. */
     Path log(String task, boolean isError) {
-        return logs().resolve(task + (isError ? ".stderr.0" : ".stdout.0"));
+        return logs().resolve(TaskFileNames.directory(task) + (isError ? ".stderr.0" : ".stdout.0"));
     }
 
     /** Creates what is missing. */

@@ -231,7 +231,7 @@ final class TaskRunner {
     }
 
     private String runPrefix() {
-        return allocation.id() + "." + task.name() + ".";
+        return allocation.id() + "." + TaskFileNames.inRunId(task.name()) + ".";
     }
 
     /** The number of one of this task's runs; -1 for others. */

@@ -143,6 +143,11 @@ final class GroupReader {
         if (lifecycle != null) {
             phase = lifecycle.word("Hook", TaskLife.Phase.class, TaskLife.Phase.MAIN);
             isSidecar = lifecycle.flag("Sidecar", false);
+            if (isSidecar && phase == TaskLife.Phase.POSTSTOP) {
+                task.problems()
+                        .dropped(lifecycle.pathOf("Sidecar"), "a poststop task runs after all others have ended");
+                isSidecar = false;
+            }
             lifecycle.refuseRest();
         }
         return new TaskLife(
