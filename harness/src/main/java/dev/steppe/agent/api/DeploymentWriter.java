@@ -18,22 +18,25 @@ public final class DeploymentWriter {
     }
 
     public ObjectNode deployment(Deployment row) {
-        JobVersion current = rows.view().job(row.job());
-        JobVersion own = rows.view().jobVersion(row.job(), row.version().jobVersion());
+        JobVersion own = rows.view()
+                .jobVersion(
+                        row.job(), row.version().jobCreateIndex(), row.version().jobVersion());
         ObjectNode node = RegionRows.object();
         node.put("ID", rows.ids().deploymentText(row.id()));
         node.put("Namespace", row.job().namespace());
         node.put("JobID", row.job().id());
         node.put("JobVersion", row.version().jobVersion());
-        node.put("JobModifyIndex", own == null ? 0 : own.indexes().jobModifyIndex());
-        node.put("JobSpecModifyIndex", own == null ? 0 : own.indexes().jobModifyIndex());
+        if (own != null) {
+            node.put("JobModifyIndex", own.indexes().jobModifyIndex());
+            node.put("JobSpecModifyIndex", own.indexes().jobModifyIndex());
+            node.put("EvalPriority", own.spec().priority());
+        }
         node.put("JobCreateIndex", row.version().jobCreateIndex());
         node.put("IsMultiregion", row.membership() != null);
         ObjectNode groups = node.putObject("TaskGroups");
         row.groups().forEach(group -> group(groups.putObject(group.group()), group, row.modifyIndex()));
         node.put("Status", row.status().text());
         node.put("StatusDescription", rows.ids().description(description(row)));
-        node.put("EvalPriority", current == null ? 0 : current.spec().priority());
         node.put("CreateIndex", row.createIndex());
         node.put("ModifyIndex", row.modifyIndex());
         node.put("CreateTime", rows.times().appliedNanos(row.createIndex()));

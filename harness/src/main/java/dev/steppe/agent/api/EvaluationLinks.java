@@ -81,7 +81,8 @@ public final class EvaluationLinks {
     }
 
     /** The version that was current after entry {@code index}; null if it is not kept. */
-    private @Nullable JobVersion versionAt(long index) {
+    @Nullable
+    JobVersion versionAt(long index) {
         for (JobVersion one : view.jobVersions(job)) {
             if (one.indexes().jobModifyIndex() <= index) {
                 return one;
@@ -100,6 +101,18 @@ public final class EvaluationLinks {
             }
         }
         return 0;
+    }
+
+    /** The evaluation for whose remainder this one waits; 0 if there is none, or it was collected. */
+    long predecessorOf(Evaluation evaluation) {
+        if (evaluation.trigger() != Trigger.QUEUED_ALLOCS) {
+            return 0;
+        }
+        return evaluations.stream()
+                .filter(other -> other.id() != evaluation.id() && other.modifyIndex() == evaluation.createIndex())
+                .mapToLong(Evaluation::id)
+                .findFirst()
+                .orElse(0);
     }
 
     /** The evaluations that wait for what this one could not place, or for whose remainder this one waits. */

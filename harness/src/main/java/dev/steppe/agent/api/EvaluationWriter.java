@@ -22,14 +22,17 @@ public final class EvaluationWriter {
 
     public ObjectNode evaluation(Evaluation row) {
         EvaluationLinks links = new EvaluationLinks(rows.view(), row.job());
-        JobVersion job = rows.view().job(row.job());
+        JobVersion cause = links.versionAt(row.createIndex());
+        JobVersion job = links.versionAt(Math.max(row.createIndex(), row.snapshotIndex()));
         ObjectNode node = stub(row, links);
-        node.put("JobModifyIndex", job == null ? 0 : job.indexes().jobModifyIndex());
+        if (cause != null) {
+            node.put("JobModifyIndex", cause.indexes().jobModifyIndex());
+        }
         node.put("SnapshotIndex", row.snapshotIndex());
         if (!row.failures().isEmpty()) {
             ObjectNode failures = node.putObject("FailedTGAllocs");
             Job spec = job == null ? null : job.spec();
-            row.failures().forEach(one -> FailureWriter.write(failures.putObject(one.group()), one, spec));
+            row.failures().forEach(failure -> failure(failures, failure, spec));
         }
         if (row.status() != Evaluation.Status.PENDING) {
             queued(node.putObject("QueuedAllocations"), job, row.failures());
@@ -40,6 +43,16 @@ public final class EvaluationWriter {
         }
         node.put("EscapedComputedClass", row.blockage().escaped());
         return node;
+    }
+
+    /** Adds why a group was not placed; {@code job} is null if the version that was planned is not kept. */
+    static void failure(ObjectNode failures, GroupFailure failure, @Nullable Job job) {
+        ObjectNode node = failures.putObject(failure.group());
+        FailureWriter.write(node, failure, job);
+        node.remove("AllocationTime"); // Not measured.
+        if (job == null) {
+            node.remove("NodePool");
+        }
     }
 
     private static void queued(ObjectNode node, @Nullable JobVersion job, List<GroupFailure> failures) {
@@ -69,7 +82,7 @@ public final class EvaluationWriter {
                             .toString());
         }
         node.put("NextEval", "");
-        node.put("PreviousEval", "");
+        node.put("PreviousEval", rows.ids().evaluationText(links.predecessorOf(row)));
         node.put("BlockedEval", rows.ids().evaluationText(links.blockedBy(row)));
         node.put("CreateIndex", row.createIndex());
         node.put("ModifyIndex", row.modifyIndex());

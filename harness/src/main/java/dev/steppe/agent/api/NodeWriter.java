@@ -14,6 +14,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Writes nodes: whole, and as rows of a list. */
@@ -26,6 +27,8 @@ public final class NodeWriter {
 
     /** The attribute in which a client states its {@link #API_VERSION}. */
     public static final String VERSION_ATTRIBUTE = "nomad.version";
+
+    private static final int MEBIBYTE_BITS = 20;
 
     private final RegionRows rows;
 
@@ -140,7 +143,6 @@ public final class NodeWriter {
                 .volumes()
                 .forEach((name, volume) -> volumes.putObject(name)
                         .put("Name", name)
-                        .put("Path", "")
                         .put("ReadOnly", volume.readOnly())
                         .put("ID", volume.volumeId()));
         node.putObject("HostNetworks");
@@ -164,13 +166,17 @@ public final class NodeWriter {
     private static void resources(ObjectNode node, Node spec) {
         Resources capacity = spec.capacity();
         Equipment equipment = spec.equipment();
+        // The capacity is what the client has found, less what is reserved.
+        long cpuMhz = found(spec, "cpu.totalcompute", 0, capacity.cpuMhz());
+        long memoryMb = found(spec, "memory.totalbytes", MEBIBYTE_BITS, capacity.memoryMb());
+        long diskMb = found(spec, "unique.storage.bytesfree", MEBIBYTE_BITS, capacity.diskMb());
         ObjectNode total = node.putObject("NodeResources");
-        ObjectNode cpu = total.putObject("Cpu").put("CpuShares", capacity.cpuMhz());
+        ObjectNode cpu = total.putObject("Cpu").put("CpuShares", cpuMhz);
         cpu.put("TotalCpuCores", equipment.cores().ids().size());
         ArrayNode cores = cpu.putArray("ReservableCpuCores");
         equipment.cores().ids().forEach(cores::add);
-        total.putObject("Memory").put("MemoryMB", capacity.memoryMb());
-        total.putObject("Disk").put("DiskMB", capacity.diskMb());
+        total.putObject("Memory").put("MemoryMB", memoryMb);
+        total.putObject("Disk").put("DiskMB", diskMb);
         ArrayNode networks = total.putArray("Networks");
         for (NodeNetwork network : equipment.networks()) {
             network.addresses()
@@ -182,11 +188,23 @@ public final class NodeWriter {
         devices(total.putArray("Devices"), equipment);
         total.put("MinDynamicPort", equipment.ports().dynamicMin());
         total.put("MaxDynamicPort", equipment.ports().dynamicMax());
-        ObjectNode reserved = node.putObject("ReservedResources"); // The capacity is what is left after reservations.
-        reserved.putObject("Cpu").put("CpuShares", 0);
-        reserved.putObject("Memory").put("MemoryMB", 0);
-        reserved.putObject("Disk").put("DiskMB", 0);
-        reserved.putObject("Networks").put("ReservedHostPorts", "");
+        ObjectNode reserved = node.putObject("ReservedResources");
+        reserved.putObject("Cpu").put("CpuShares", cpuMhz - capacity.cpuMhz());
+        reserved.putObject("Memory").put("MemoryMB", memoryMb - capacity.memoryMb());
+        reserved.putObject("Disk").put("DiskMB", diskMb - capacity.diskMb());
+        String ports = equipment.ports().reserved().stream()
+                .map(range -> range.first() == range.last() ? "" + range.first() : range.first() + "-" + range.last())
+                .collect(Collectors.joining(","));
+        reserved.putObject("Networks").put("ReservedHostPorts", ports);
+    }
+
+    /** The amount in an attribute, divided by two to the power of {@code shift}; at least {@code capacity}. */
+    private static long found(Node node, String attribute, int shift, int capacity) {
+        try {
+            return Math.max(capacity, Long.parseLong(node.attributes().getOrDefault(attribute, "0")) >> shift);
+        } catch (NumberFormatException embeddersOwn) {
+            return capacity;
+        }
     }
 
     private static void devices(ArrayNode devices, Equipment equipment) {

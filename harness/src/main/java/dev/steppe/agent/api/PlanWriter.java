@@ -3,7 +3,6 @@ package dev.steppe.agent.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.agent.json.FailureWriter;
 import dev.steppe.api.DryRun;
 import dev.steppe.api.DryRun.Change;
 import dev.steppe.api.DryRun.GroupPlan;
@@ -58,7 +57,7 @@ public final class PlanWriter {
             desired(updates.putObject(group.group()), group.changes());
             group.placements().forEach(place -> place.preempted().forEach(id -> preempted(preempted, id)));
             if (group.failure() != null) {
-                FailureWriter.write(failures.putObject(group.group()), group.failure(), job);
+                EvaluationWriter.failure(failures, group.failure(), job);
             }
             labels(diff, group);
         }

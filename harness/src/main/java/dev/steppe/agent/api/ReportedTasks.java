@@ -64,7 +64,7 @@ public final class ReportedTasks {
      * The status that users see. For the scheduler an allocation stays running once it has started; here it is pending
      * again while none of its tasks runs and one waits to be started.
      */
-    static ClientStatus status(StateView view, Allocation row) {
+    public static ClientStatus status(StateView view, Allocation row) {
         ClientStatus status = row.status().client();
         KeyValue stored = status == ClientStatus.RUNNING ? stored(view, row) : null;
         if (stored == null) {

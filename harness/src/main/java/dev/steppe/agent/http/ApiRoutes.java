@@ -58,7 +58,7 @@ final class ApiRoutes {
         routes.addAll(VolumeDirectories.routes());
         routes.addAll(SearchRoutes.routes());
         routes.add(FuzzySearch.route());
-        routes.addAll(new ServerRoutes(certificates).routes());
+        routes.addAll(new ServerRoutes(new HealthRoute(regions, certificates, executor)).routes());
         routes.add(new MonitorRoute(executor).route());
         routes.addAll(OperatorRoutes.routes());
         routes.addAll(new VariableRoutes(wallClock).routes());

@@ -3,6 +3,7 @@ package dev.steppe.agent.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.raft.api.RaftGauges;
 import dev.steppe.state.StateContent;
@@ -83,7 +84,7 @@ final class MetricsRoute {
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
         StateContent content = view.content();
         for (int at = content.allocationFrom(0); at != StateContent.NONE; at = content.allocationFrom(at + 1)) {
-            count(counts, "allocations", content.allocationAt(at).status().client());
+            count(counts, "allocations", ReportedTasks.status(view, content.allocationAt(at)));
         }
         for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
             count(counts, "evaluations", content.evaluationAt(at).status());
@@ -108,7 +109,7 @@ final class MetricsRoute {
         for (Gauge gauge : gauges) {
             if (!gauge.name().equals(last)) {
                 last = gauge.name();
-                text.append("# TYPE ").append(last).append(" gauge\n");
+                text.append("# TYPE ").append(last).append(last.endsWith("_total") ? " counter\n" : " gauge\n");
             }
             text.append(last).append('{');
             String separator = "";

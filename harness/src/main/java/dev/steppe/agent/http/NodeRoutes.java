@@ -177,8 +177,16 @@ final class NodeRoutes {
     private static CompletionStage<Written> propose(Call call, Command command) {
         return call.region().propose(command).thenApply(done -> {
             ObjectNode node = JsonNodeFactory.instance.objectNode();
-            node.putArray("EvalIDs");
-            node.put("EvalCreateIndex", 0);
+            ArrayNode evaluations = node.putArray("EvalIDs");
+            StateContent content = done.state().view().content();
+            for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
+                if (content.evaluationAt(at).createIndex() == done.index()) {
+                    evaluations.add(call.region()
+                            .ids()
+                            .evaluationText(content.evaluationAt(at).id()));
+                }
+            }
+            node.put("EvalCreateIndex", evaluations.isEmpty() ? 0 : done.index());
             node.put("NodeModifyIndex", done.index());
             return new Written(done.index(), node.put("Index", done.index()));
         });

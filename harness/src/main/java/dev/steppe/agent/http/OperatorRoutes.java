@@ -141,7 +141,7 @@ final class OperatorRoutes {
                     .put("Address", ServerRoutes.address(server))
                     .put("Leader", server.memberId() == leaderId)
                     .put("Voter", membership.isVoter(server.memberId()))
-                    .put("RaftProtocol", "3");
+                    .put("RaftProtocol", ServerRoutes.RAFT_PROTOCOL);
         }
         return node;
     }

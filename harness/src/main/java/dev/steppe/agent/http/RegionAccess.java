@@ -83,10 +83,17 @@ public interface RegionAccess {
      *
      * @param own this agent; empty if nobody else needs to know
      * @param regions by name; requests for them are passed on
+     * @param name of this agent; empty if it has none but that of its server
+     * @param datacenter of this agent
      */
-    record Places(String own, SortedMap<String, OtherRegion> regions) {
+    record Places(String own, SortedMap<String, OtherRegion> regions, String name, String datacenter) {
         /** Nobody else is known. */
         public static final Places NONE = new Places("", Collections.emptySortedMap());
+
+        /** Of an agent without a name, in the default datacenter. */
+        public Places(String own, SortedMap<String, OtherRegion> regions) {
+            this(own, regions, "", "dc1");
+        }
     }
 
     /**

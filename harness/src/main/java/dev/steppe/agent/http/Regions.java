@@ -1,6 +1,7 @@
 package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.agent.http.RegionAccess.OtherRegion;
 import java.util.Collections;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,16 @@ final class Regions {
     /** Reads an object from such a region; null if its agent does not answer soon. */
     CompletionStage<@Nullable JsonNode> read(String name, String path) {
         return forwarder.read(remoteAddress(name), path);
+    }
+
+    /** What a server of {@code region} shows at {@code /v1/agent/self}; a missing node if it does not answer soon. */
+    CompletionStage<JsonNode> selfOf(Region region, int memberId) {
+        String address = ServerAddresses.of(region, memberId);
+        return address.isEmpty()
+                ? CompletableFuture.completedFuture(MissingNode.getInstance())
+                : forwarder
+                        .read(address, "/v1/agent/self")
+                        .thenApply(self -> self == null ? MissingNode.getInstance() : self);
     }
 
     boolean has(String name) {

@@ -3,6 +3,7 @@ package dev.steppe.agent.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.gateway.GatewayMessage.MemberState;
 import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.raft.api.RaftStatus;
@@ -34,19 +35,15 @@ final class ServerHealth {
                 healthyVoterCount += isWell ? 1 : 0;
             }
             leader = member.isLeader() ? id : leader;
-            servers.addObject()
+            ObjectNode server = servers.addObject()
                     .put("ID", id)
                     .put("Name", ServerRoutes.nameOf(region, member.memberId()))
                     .put("Address", member.address())
                     .put("SerfStatus", isAlive ? "alive" : "failed")
-                    .put("Version", ServerRoutes.API_VERSION)
                     .put("Leader", member.isLeader())
                     .put("Voter", member.isVoter())
-                    .put("Healthy", isWell)
-                    .put("LastContact", member.silentMs() < 0 ? "never" : member.silentMs() + "ms")
-                    .put("LastTerm", status.term())
-                    .put("LastIndex", Math.max(0, status.indexes().lastIndex() - member.missingCount()))
-                    .put("StableSince", "0001-01-01T00:00:00Z");
+                    .put("Healthy", isWell);
+            progress(server, member, members, status);
         }
         node.put("Healthy", isHealthy);
         node.put("FailureTolerance", Math.max(0, healthyVoterCount - voters.size() / 2 - 1));
@@ -54,5 +51,27 @@ final class ServerHealth {
         node.set("Voters", voters);
         node.set("Servers", servers);
         return node;
+    }
+
+    /** The leader reports how far each server is behind it, and this server knows where it stands itself. */
+    private static void progress(ObjectNode server, MemberState member, Members members, RaftStatus own) {
+        if (member.memberId() == own.memberId()) {
+            server.put("Version", NodeWriter.API_VERSION);
+        }
+        if (member.silentMs() < 0) {
+            return;
+        }
+        server.put("LastContact", member.silentMs() + "ms");
+        long ownMissingCount = members.members().stream()
+                .filter(other -> other.memberId() == own.memberId())
+                .mapToLong(MemberState::missingCount)
+                .sum();
+        long lastIndex = own.indexes().lastIndex() + ownMissingCount - member.missingCount();
+        if (lastIndex > 0) {
+            server.put("LastIndex", lastIndex);
+        }
+        if (member.missingCount() == 0) { // The log of a leader ends with an entry of its own term.
+            server.put("LastTerm", own.term());
+        }
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.api.PublicIds;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberState;
@@ -12,129 +13,157 @@ import dev.steppe.raft.quorum.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The servers of all regions, also of those in other processes. */
+/**
+ * Lists the servers of all regions, and which of them are alive. The leader of a region knows whom it hears. Where no
+ * leader answers, each server is probed. Thread-safe.
+ */
 final class ServerMembers {
-    private static final String DATACENTER = "dc1";
-    private static final long ANSWER_MAX_MS = 1_000;
+    /** Lists only the servers of the region that is requested; regions use it to query each other. */
+    static final String LOCAL = "local";
 
-    private ServerMembers() {}
+    private static final long LEADER_TIMEOUT_MS = 1_000;
+    private static final Members NO_LEADER = new Members(0, List.of());
 
-    /** A server as others reach it. */
-    private record Place(String region, String name, String id, String address) {
-        private static Place of(Region region, Membership.Server server) {
-            return new Place(
-                    region.name(),
-                    ServerRoutes.nameOf(region, server.memberId()),
-                    ServerRoutes.idOf(region, server.memberId()),
-                    ServerRoutes.address(server));
+    private final ServerProbe probe = new ServerProbe();
+
+    /** A server, with the address of its log. */
+    private record Server(String region, int memberId, String host, int port) {
+        static Server of(Region region, Membership.Server server) {
+            return new Server(region.name(), server.memberId(), server.host(), server.port());
         }
 
-        private ObjectNode write(boolean isAlive) {
+        static Server at(String region, int memberId, String address) {
             int colon = address.lastIndexOf(':');
-            String host = address.substring(0, Math.max(0, colon));
-            String port = address.substring(colon + 1);
+            return new Server(
+                    region, memberId, address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        }
+
+        ObjectNode write(boolean isAlive) {
             ObjectNode node = JsonNodeFactory.instance.objectNode();
-            node.put("Name", name);
+            node.put("Name", ServerRoutes.nameOf(region, memberId));
             node.put("Addr", host);
-            node.put("Port", Integer.parseInt(port));
+            node.put("Port", port);
             node.putObject("Tags")
                     .put("role", "nomad")
                     .put("region", region)
-                    .put("dc", DATACENTER)
-                    .put("port", port)
+                    .put("port", Integer.toString(port))
                     .put("rpc_addr", host)
-                    .put("id", id)
-                    .put("build", ServerRoutes.API_VERSION)
-                    .put("raft_vsn", "3");
-            node.put("Status", isAlive ? "alive" : "failed");
-            for (String part : List.of("Protocol", "Delegate")) {
-                node.put(part + "Min", 1).put(part + "Max", 5).put(part + "Cur", 2);
-            }
-            return node;
+                    .put("id", new PublicIds(region).serverText(memberId))
+                    .put("raft_vsn", ServerRoutes.RAFT_PROTOCOL);
+            return node.put("Status", isAlive ? "alive" : "failed");
         }
     }
 
-    /** The server of this process. */
+    /** The server of this process; null if it is no member. */
     static @Nullable ObjectNode own(Region region) {
-        int own = region.access().status().memberId();
+        int ownId = region.access().status().memberId();
         return ServerRoutes.servers(region).stream()
-                .filter(server -> server.memberId() == own)
+                .filter(server -> server.memberId() == ownId)
                 .findFirst()
-                .map(server -> Place.of(region, server).write(true))
+                .map(server -> own(region, Server.of(region, server)))
                 .orElse(null);
     }
 
-    static CompletionStage<HttpServer.Answer> answer(Call call) {
-        Region own = call.region();
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("ServerName", "server-" + own.access().status().memberId());
-        node.put("ServerRegion", own.name());
-        node.put("ServerDC", DATACENTER);
-        ArrayNode members = node.putArray("Members");
-        List<CompletableFuture<List<ObjectNode>>> parts = new ArrayList<>();
-        for (String name : call.regions().allNames()) {
-            parts.add(call.regions().has(name) ? here(call.regions().named(name)) : elsewhere(call.regions(), name));
-        }
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> {
-                    parts.forEach(part -> part.join().forEach(members::add));
-                    return Answers.json(Answers.OK, node, call.query(), Map.of());
-                });
+    private static ObjectNode own(Region region, Server server) {
+        ObjectNode member = server.write(true);
+        member.withObjectProperty("Tags")
+                .put("dc", region.access().places().datacenter())
+                .put("build", NodeWriter.API_VERSION);
+        return member;
     }
 
-    /** The leader knows who is silent; without a leader, every server counts as alive. */
-    private static CompletableFuture<List<ObjectNode>> here(Region region) {
-        AutopilotRules rules = AutopilotRules.of(region.feed().state().view());
-        CompletableFuture<Members> seen = region.access().status().leaderId() < 0
-                ? CompletableFuture.completedFuture(new Members(0, List.of()))
-                : region.read(GatewayMessage.DescribeMembers::new, Members.class)
-                        .toCompletableFuture()
-                        .completeOnTimeout(new Members(0, List.of()), ANSWER_MAX_MS, TimeUnit.MILLISECONDS);
-        return seen.exceptionally(fault -> new Members(0, List.of())).thenApply(members -> {
-            Set<Integer> silent = members.members().stream()
-                    .filter(member -> !ServerHealth.isAlive(member, rules))
-                    .map(MemberState::memberId)
-                    .collect(Collectors.toSet());
-            return ServerRoutes.servers(region).stream()
-                    .map(server -> Place.of(region, server).write(!silent.contains(server.memberId())))
-                    .toList();
+    CompletionStage<HttpServer.Answer> answer(Call call) {
+        Region own = call.region();
+        Regions regions = call.regions();
+        List<CompletableFuture<List<JsonNode>>> parts = new ArrayList<>();
+        for (String name : call.query().flag(LOCAL) ? List.of(own.name()) : regions.allNames()) {
+            parts.add(regions.has(name) ? here(regions, regions.named(name)) : elsewhere(regions, name));
+        }
+        return all(parts).thenApply(byRegion -> {
+            ObjectNode node = JsonNodeFactory.instance.objectNode();
+            node.put("ServerName", "server-" + own.access().status().memberId());
+            node.put("ServerRegion", own.name());
+            node.put("ServerDC", own.access().places().datacenter());
+            ArrayNode members = node.putArray("Members");
+            byRegion.forEach(members::addAll);
+            return Answers.json(Answers.OK, node, call.query(), Map.of());
         });
     }
 
-    /** As an agent there tells it; those of the configuration if it does not answer. */
-    private static CompletableFuture<List<ObjectNode>> elsewhere(Regions regions, String name) {
-        return regions.read(name, "/v1/operator/raft/configuration?stale=true")
-                .thenApply(answer -> answer == null ? configured(regions, name) : told(name, answer))
+    private CompletableFuture<List<JsonNode>> here(Regions regions, Region region) {
+        CompletableFuture<Members> ofLeader = region.access().status().leaderId() < 0
+                ? CompletableFuture.completedFuture(NO_LEADER)
+                : region.read(GatewayMessage.DescribeMembers::new, Members.class)
+                        .toCompletableFuture()
+                        .completeOnTimeout(NO_LEADER, LEADER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                        .exceptionally(fault -> NO_LEADER);
+        return ofLeader.thenCompose(members -> all(ServerRoutes.servers(region).stream()
+                .map(server -> member(regions, region, Server.of(region, server), members))
+                .toList()));
+    }
+
+    private CompletableFuture<JsonNode> member(Regions regions, Region region, Server server, Members ofLeader) {
+        if (server.memberId() == region.access().status().memberId()) {
+            return CompletableFuture.completedFuture(own(region, server));
+        }
+        return isAlive(region, server, ofLeader)
+                .thenCompose(isAlive -> isAlive
+                        ? regions.selfOf(region, server.memberId()).thenApply(self -> withOwnTags(server, self))
+                        : CompletableFuture.completedFuture(server.write(false)));
+    }
+
+    private CompletableFuture<Boolean> isAlive(Region region, Server server, Members ofLeader) {
+        for (MemberState member : ofLeader.members()) {
+            if (member.memberId() == server.memberId()) {
+                AutopilotRules rules = AutopilotRules.of(region.feed().state().view());
+                return CompletableFuture.completedFuture(ServerHealth.isAlive(member, rules));
+            }
+        }
+        return probe.isAlive(server.host(), server.port());
+    }
+
+    /** Only a server itself knows its datacenter and its build. */
+    private static JsonNode withOwnTags(Server server, JsonNode self) {
+        ObjectNode member = server.write(true);
+        self.at("/member/Tags")
+                .properties()
+                .forEach(tag -> member.withObjectProperty("Tags").putIfAbsent(tag.getKey(), tag.getValue()));
+        return member;
+    }
+
+    /** As an agent of the region lists them; if it does not answer, those of the configuration. */
+    private CompletableFuture<List<JsonNode>> elsewhere(Regions regions, String name) {
+        return regions.read(name, "/v1/agent/members?" + LOCAL + "=true")
+                .thenCompose(answer -> answer == null
+                        ? configured(regions, name)
+                        : CompletableFuture.completedFuture(of(name, answer)))
                 .toCompletableFuture();
     }
 
-    private static List<ObjectNode> told(String region, JsonNode answer) {
-        List<ObjectNode> rows = new ArrayList<>();
-        for (JsonNode server : answer.path("Servers")) {
-            String address = server.path("Address").asText();
-            rows.add(new Place(
-                            region,
-                            server.path("Node").asText(),
-                            server.path("ID").asText(),
-                            address)
-                    .write(true));
-        }
-        return rows;
+    /** Agents of earlier releases list the servers of all regions. */
+    private static List<JsonNode> of(String region, JsonNode answer) {
+        return answer.path("Members")
+                .valueStream()
+                .filter(member -> member.at("/Tags/region").asText().equals(region))
+                .toList();
     }
 
-    private static List<ObjectNode> configured(Regions regions, String name) {
-        PublicIds ids = new PublicIds(name);
-        List<ObjectNode> rows = new ArrayList<>();
-        regions.remoteServers(name)
-                .forEach((id, address) -> rows.add(
-                        new Place(name, ServerRoutes.nameOf(name, id), ids.serverText(id), address).write(false)));
-        return rows;
+    private CompletableFuture<List<JsonNode>> configured(Regions regions, String name) {
+        List<CompletableFuture<JsonNode>> members = new ArrayList<>();
+        regions.remoteServers(name).forEach((memberId, address) -> {
+            Server server = Server.at(name, memberId, address);
+            members.add(probe.isAlive(server.host(), server.port()).thenApply(server::write));
+        });
+        return all(members);
+    }
+
+    private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> parts.stream().map(CompletableFuture::join).toList());
     }
 }

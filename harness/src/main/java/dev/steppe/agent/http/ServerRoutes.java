@@ -5,27 +5,25 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.steppe.agent.tls.CertificateWatch;
+import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.model.job.JobType;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.quorum.Membership;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** Routes about the servers: who they are, and who leads. */
 final class ServerRoutes {
-    private static final int ERROR = 500;
-    private static final String DATACENTER = "dc1";
-    /** The version of Nomad's API that these answers have the form of; clients compare it. */
-    static final String API_VERSION = "1.11.3";
+    /** To tools, version 3 means that servers have ids and may be learners. */
+    static final String RAFT_PROTOCOL = "3";
 
-    private final CertificateWatch certificates;
+    private final HealthRoute health;
+    private final ServerMembers members = new ServerMembers();
     private final Instant started;
 
-    ServerRoutes(CertificateWatch certificates) {
-        this.certificates = certificates;
+    ServerRoutes(HealthRoute health) {
+        this.health = health;
         started = Instant.ofEpochMilli(ProcessHandle.current()
                 .info()
                 .startInstant()
@@ -42,18 +40,12 @@ final class ServerRoutes {
                         "GET",
                         "/v1/agent/members",
                         "lists the servers of all regions",
-                        List.of(),
+                        List.of(ServerMembers.LOCAL),
                         "Members",
-                        new Route.Later(ServerMembers::answer)),
-                Route.report("/v1/agent/self", "shows this agent", "Self", ServerRoutes::self),
+                        new Route.Later(members::answer)),
+                Route.report("/v1/agent/self", "shows this agent", "Self", this::self),
                 Route.report("/v1/agent/servers", "lists addresses for clients", "string[]", ServerRoutes::peers),
-                new Route(
-                        "GET",
-                        "/v1/agent/health",
-                        "tells whether this agent works; status 500 if not",
-                        List.of("type"),
-                        "Health",
-                        new Route.Whole(this::health)),
+                health.route(),
                 Route.report("/v1/agent/schedulers", "shows the planners of this server", "Planners", this::planners),
                 Route.report(
                         "/v1/agent/schedulers/config",
@@ -105,15 +97,16 @@ final class ServerRoutes {
         return addresses;
     }
 
-    private static JsonNode self(Call call) {
+    private JsonNode self(Call call) {
         Region region = call.region();
         RaftStatus status = region.access().status();
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         ObjectNode config = node.putObject("config");
         config.put("Region", region.name());
-        config.put("Datacenter", DATACENTER);
-        config.put("NodeName", "server-" + status.memberId());
-        config.putObject("Version").put("Version", API_VERSION);
+        RegionAccess.Places places = region.access().places();
+        config.put("Datacenter", places.datacenter());
+        config.put("NodeName", places.name().isEmpty() ? "server-" + status.memberId() : places.name());
+        config.putObject("Version").put("Version", NodeWriter.API_VERSION);
         config.putObject("ACL").put("Enabled", false);
         config.putObject("UI").put("Enabled", false).put("ShowCLIHints", false); // There is no web page to point to.
         config.putObject("Server")
@@ -126,34 +119,22 @@ final class ServerRoutes {
         stats.putObject("nomad")
                 .put("server", "true")
                 .put("leader", Boolean.toString(status.role() == RaftStatus.Role.LEADER))
-                .put("known_regions", Integer.toString(call.regions().names().size()));
+                .put("known_regions", Integer.toString(call.regions().allNames().size()));
         if (!clients.isEmpty()) {
             String nodeId = clients.get(0).runtime().node().id();
             stats.putObject("client").put("node_id", region.ids().nodeText(nodeId));
         }
-        stats.putObject("raft")
+        ObjectNode raft = stats.putObject("raft")
                 .put("state", status.role().name())
                 .put("term", Long.toString(status.term()))
                 .put("last_log_index", Long.toString(status.indexes().lastIndex()))
                 .put("commit_index", Long.toString(status.indexes().commitIndex()))
                 .put("applied_index", Long.toString(status.indexes().appliedIndex()));
-        return node;
-    }
-
-    private HttpServer.Answer health(Call call) {
-        boolean isServer = call.region().access().isServer();
-        boolean isReady = call.region().access().isReady();
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        String fault = isServer ? "No cluster leader" : "no server knows this client";
-        node.putObject(isServer ? "server" : "client").put("ok", isReady).put("message", isReady ? "ok" : fault);
-        boolean isValid = !certificates.hasEnded();
-        if (!certificates.terms().isEmpty()) {
-            List<String> warnings = certificates.warnings();
-            node.putObject("certificates")
-                    .put("ok", isValid)
-                    .put("message", warnings.isEmpty() ? "ok" : String.join("; ", warnings));
+        String writeFault = health.writeFault(region);
+        if (!writeFault.isEmpty()) {
+            raft.put(HealthRoute.WRITE_FAULT, writeFault);
         }
-        return Answers.json(isReady && isValid ? Answers.OK : ERROR, node, call.query(), Map.of());
+        return node;
     }
 
     private JsonNode planners(Call call) {
@@ -170,7 +151,9 @@ final class ServerRoutes {
             plannedTypes(planner);
             planner.put("started", started.toString());
             planner.put("status", isPlanning ? "Started" : "Paused");
-            planner.put("workload_status", isPlanning ? "WaitingToDequeue" : "Paused");
+            if (!isPlanning) { // What a working planner does at this moment is not published.
+                planner.put("workload_status", "Paused");
+            }
         }
         return node;
     }

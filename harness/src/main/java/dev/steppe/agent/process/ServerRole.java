@@ -137,7 +137,7 @@ final class ServerRole implements AutoCloseable {
                 }
             });
         }
-        Places places = new Places(config.advertisedHttp().toString(), others);
+        Places places = new Places(config.advertisedHttp().toString(), others, config.name(), config.datacenter());
         return new ServerAccess(
                 config.region(), server, listener -> views = listener, clients, places, keys(config, own));
     }

@@ -52,6 +52,7 @@ public final class NodeFingerprint {
         Processors processors = Processors.of(files);
         FileStore store = Files.getFileStore(directory);
         long memoryBytes = memoryBytes();
+        long freeDiskBytes = store.getUsableSpace();
         DefaultNetwork network = DefaultNetwork.of(files);
         SortedMap<String, String> attributes = new TreeMap<>();
         processors(processors, attributes);
@@ -59,7 +60,7 @@ public final class NodeFingerprint {
         attributes.put("memory.totalbytes", Long.toString(memoryBytes));
         attributes.put("unique.storage.volume", store.name());
         attributes.put("unique.storage.bytestotal", Long.toString(store.getTotalSpace()));
-        attributes.put("unique.storage.bytesfree", Long.toString(store.getUsableSpace()));
+        attributes.put("unique.storage.bytesfree", Long.toString(freeDiskBytes));
         attributes.put("unique.network.ip-address", network.address());
         SortedMap<String, Boolean> health = new TreeMap<>();
         drivers.forEach((name, status) -> {
@@ -76,7 +77,7 @@ public final class NodeFingerprint {
                 .capacity(new Resources(
                         left(processors.totalMhz(), reserved.cpuMhz()),
                         left(memoryBytes / MIB, reserved.memoryMb()),
-                        left(store.getUsableSpace() / MIB, reserved.diskMb())))
+                        left(freeDiskBytes / MIB, reserved.diskMb())))
                 .equipment(equipment.toBuilder()
                         .drivers(health)
                         .cores(new Equipment.Cores(processors.ids(), processors.coreMhz()))

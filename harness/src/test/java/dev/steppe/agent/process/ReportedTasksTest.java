@@ -28,6 +28,7 @@ final class ReportedTasksTest {
             client {
               enabled = true
               node_class = "%s"
+              reserved { cpu = 70 }
               servers = ["127.0.0.1:%d"]
             }
             plugin "raw_exec" { config { enabled = true } }
@@ -213,6 +214,33 @@ final class ReportedTasksTest {
         assertEquals(attributes.path("unique.storage.volume"), usage.at("/DiskStats/0/Device"));
         assertEquals(attributes.path("cpu.numcores").asInt(), usage.path("CPU").size());
         assertTrue(usage.path("Uptime").asLong() > 0 && usage.at("/Memory/Used").asLong() > 0, usage.toString());
+    }
+
+    @Test
+    void aNodeShowsWhatItsMachineHasAndWhatOfItIsReserved() throws Exception {
+        JsonNode node = api.read("/v1/node/" + api.read("/v1/nodes").at("/0/ID").asText());
+        assertEquals(70, node.at("/ReservedResources/Cpu/CpuShares").asInt());
+        assertEquals(0, node.at("/ReservedResources/Disk/DiskMB").asInt());
+        assertEquals(
+                node.path("Attributes").path("cpu.totalcompute").asInt(),
+                node.at("/NodeResources/Cpu/CpuShares").asInt());
+    }
+
+    @Test
+    void evaluationsKeepWhatTheyWereMadeForAndNameEachOther() throws Exception {
+        submit("unplaced", "absent", "", task("main", "true", ""));
+        long firstIndex = api.read("/v1/job/unplaced").path("JobModifyIndex").asLong();
+        JsonNode rows = follow("/v1/job/unplaced/evaluations", found -> is(found, "/0/Status", "blocked"));
+        assertEquals(rows.at("/1/ID"), rows.at("/0/PreviousEval"));
+        submit("unplaced", "absent", "", task("renamed", "true", ""));
+        JsonNode first = api.read("/v1/evaluation/" + rows.at("/1/ID").asText());
+        assertEquals(firstIndex, first.path("JobModifyIndex").asLong());
+    }
+
+    @Test
+    void countersAreExportedAsCounters() throws Exception {
+        String text = api.get("/v1/metrics?format=prometheus").text();
+        assertTrue(text.contains("# TYPE steppe_raft_elections_total counter"), text);
     }
 
     @Test
