@@ -42,7 +42,7 @@ final class RefusedJobsTest {
             group | "Networks": [{"ReservedPorts": [{"Label": "a", "Value": 70000}]}] | TaskGroups[0].Networks[0].ReservedPorts.Value is 70000; it must be 0 to 65535
             group | "Networks": [{"DynamicPorts": [{"Label": "a"}, {"Label": "a"}]}] | TaskGroups[0].Networks[0].DynamicPorts.Label is 'a' for the second time; labels must differ
             group | "Volumes": {"v": {"Type": "host"}} | TaskGroups[0].Volumes.v.Source is empty; name the volume
-            task  | "Lifecycle": {"Hook": "poststop", "Sidecar": true} | TaskGroups[0].Tasks[0].Lifecycle.Sidecar is true; only a prestart or poststart task can be a sidecar
+            task  | "Lifecycle": {"Sidecar": true} | TaskGroups[0].Tasks[0].Lifecycle.Sidecar is true; only a prestart or poststart task can be a sidecar
             needs | "MemoryMaxMB": 20 | TaskGroups[0].Tasks[0].Resources.MemoryMaxMB is 20; it must be at least MemoryMB, which is 300, or -1 for no limit
             needs | "MemoryMaxMB": -2 | TaskGroups[0].Tasks[0].Resources.MemoryMaxMB is -2; it must be -1 or more
             needs | "CPU": 1e999999999999 | TaskGroups[0].Tasks[0].Resources.CPU is 1e999999999999; it must be at most 2147483647
