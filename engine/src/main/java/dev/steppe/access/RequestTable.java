@@ -32,6 +32,7 @@ final class RequestTable {
             ofNode(GatewayMessage.Watch.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
             ofNode(GatewayMessage.WatchVariables.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
             ofNode(GatewayMessage.ReadAllocationStates.class, (read, scope) -> scope.checkNode(read.nodeId())),
+            ofNode(GatewayMessage.ReadShutdown.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadSpec.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadVariables.class, (read, scope) -> scope.checkSecrets(read.allocation())),
             row(GatewayMessage.Submit.class, Role.JOB_OWNER),

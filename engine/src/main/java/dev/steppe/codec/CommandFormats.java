@@ -3,12 +3,15 @@ package dev.steppe.codec;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.BeginEpoch;
+import dev.steppe.command.Command.CancelDrain;
 import dev.steppe.command.Command.Collect;
 import dev.steppe.command.Command.CommitPlans;
 import dev.steppe.command.Command.ConcludeEvaluations;
 import dev.steppe.command.Command.CreateEvaluations;
+import dev.steppe.command.Command.DeregisterJob;
 import dev.steppe.command.Command.DispatchJob;
 import dev.steppe.command.Command.DispatchNamed;
+import dev.steppe.command.Command.DispatchWithPriority;
 import dev.steppe.command.Command.DrainNodes;
 import dev.steppe.command.Command.DropNodePool;
 import dev.steppe.command.Command.DropVolume;
@@ -87,14 +90,15 @@ public final class CommandFormats {
 
     private static final ValueCodec<List<AllocationId>> IDS = BasicCodecs.ALLOCATION_ID.rows();
 
-    public static final CommandFormat<SetEligibility> SET_ELIGIBILITY = rare(
-            0,
-            SetEligibility.class,
+    private static final ValueCodec<SetEligibility> ELIGIBILITY = ValueCodec.of(
             (command, out) -> {
                 BasicCodecs.TEXTS.put(command.nodeIds(), out);
                 EnumCodec.ELIGIBILITY.put(command.eligibility(), out);
             },
             in -> new SetEligibility(BasicCodecs.TEXTS.take(in), EnumCodec.ELIGIBILITY.take(in)));
+
+    public static final CommandFormat<SetEligibility> SET_ELIGIBILITY =
+            rare(0, SetEligibility.class, ELIGIBILITY::put, ELIGIBILITY::take);
 
     public static final CommandFormat<PurgeJob> PURGE_JOB = rare(
             1,
@@ -317,9 +321,7 @@ public final class CommandFormats {
             },
             in -> new Command.WithKeyValues(takeCombinable(in), new WriteKeyValues(WRITES.take(in))));
 
-    public static final CommandFormat<Command.SubmitWithSource> SUBMIT_WITH_SOURCE = rare(
-            26,
-            Command.SubmitWithSource.class,
+    private static final ValueCodec<Command.SubmitWithSource> SUBMISSION = ValueCodec.of(
             (command, out) -> {
                 SubmitJob submission = command.submission();
                 JobCodecs.JOB.put(submission.job(), out);
@@ -328,6 +330,18 @@ public final class CommandFormats {
             },
             in -> new Command.SubmitWithSource(
                     new SubmitJob(JobCodecs.JOB.take(in), in.var(), in.var()), BasicCodecs.OPAQUE.take(in)));
+
+    public static final CommandFormat<Command.SubmitWithSource> SUBMIT_WITH_SOURCE =
+            rare(26, Command.SubmitWithSource.class, SUBMISSION::put, SUBMISSION::take);
+
+    public static final CommandFormat<Command.SubmitWithPriority> SUBMIT_WITH_PRIORITY = rare(
+            35,
+            Command.SubmitWithPriority.class,
+            (command, out) -> {
+                SUBMISSION.put(command.submission(), out);
+                out.var(command.evalPriority());
+            },
+            in -> new Command.SubmitWithPriority(SUBMISSION.take(in), in.number()));
 
     public static final CommandFormat<Command.StageWithSource> STAGE_WITH_SOURCE = rare(
             27,
@@ -356,6 +370,33 @@ public final class CommandFormats {
 
     public static final CommandFormat<Command.DeclareNamespaces> DECLARE_NAMESPACES =
             rare(38, Command.DeclareNamespaces.class, (command, out) -> {}, in -> new Command.DeclareNamespaces());
+
+    public static final CommandFormat<DeregisterJob> DEREGISTER_JOB = rare(
+            32,
+            DeregisterJob.class,
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.flag(command.purge()).var(command.evalPriority()).flag(command.noShutdownDelay());
+            },
+            in -> new DeregisterJob(BasicCodecs.JOB_KEY.take(in), in.flag(), in.number(), in.flag()));
+
+    public static final CommandFormat<DispatchWithPriority> DISPATCH_WITH_PRIORITY = rare(
+            33,
+            DispatchWithPriority.class,
+            (command, out) -> {
+                DISPATCH.put(command.dispatch(), out);
+                out.text(command.name()).var(command.priority());
+            },
+            in -> new DispatchWithPriority(DISPATCH.take(in), in.text(), in.number()));
+
+    public static final CommandFormat<CancelDrain> CANCEL_DRAIN = rare(
+            34,
+            CancelDrain.class,
+            (command, out) -> {
+                ELIGIBILITY.put(command.eligibility(), out);
+                BasicCodecs.TEXT_MAP.put(command.meta(), out);
+            },
+            in -> new CancelDrain(ELIGIBILITY.take(in), BasicCodecs.TEXT_MAP.take(in)));
 
     private CommandFormats() {}
 

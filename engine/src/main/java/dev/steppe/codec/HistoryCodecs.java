@@ -8,11 +8,7 @@ import java.util.List;
 public final class HistoryCodecs {
     /** A requested transition of an allocation; one byte if there is none. */
     static final ValueCodec<History.Transition> TRANSITION = ValueCodec.<History.Transition>of(
-                    (one, out) -> out.flag(one.migrate())
-                            .flag(one.reschedule())
-                            .flag(one.forceReschedule())
-                            .flag(one.migrateDisablePlacement()),
-                    in -> new History.Transition(in.flag(), in.flag(), in.flag(), in.flag()))
+                    HistoryCodecs::putTransition, HistoryCodecs::takeTransition)
             .unless(History.Transition.NONE);
 
     /** The reported states of an allocation's tasks; one byte if there are none. */
@@ -68,6 +64,24 @@ public final class HistoryCodecs {
             .unless(History.NONE);
 
     private HistoryCodecs() {}
+
+    /** Four flags. Four unset ones, which no earlier build wrote, announce that the shutdown delay is skipped. */
+    private static void putTransition(History.Transition transition, ValueWriter out) {
+        if (transition.noShutdownDelay()) {
+            out.flag(false).flag(false).flag(false).flag(false);
+        }
+        out.flag(transition.migrate())
+                .flag(transition.reschedule())
+                .flag(transition.forceReschedule())
+                .flag(transition.migrateDisablePlacement());
+    }
+
+    private static History.Transition takeTransition(WireReader in) throws MalformedBytes {
+        History.Transition first = new History.Transition(in.flag(), in.flag(), in.flag(), in.flag());
+        return first.equals(History.Transition.NONE)
+                ? new History.Transition(in.flag(), in.flag(), in.flag(), in.flag(), true)
+                : first;
+    }
 
     private static History takeHistory(WireReader in) throws MalformedBytes {
         AllocationId next = BasicCodecs.ALLOCATION_ID.takeOptional(in);

@@ -40,8 +40,8 @@ public sealed interface Command {
     /** A command of operators, which only the server's own process may propose. */
     sealed interface OfOperator extends Command {}
 
-    /** A command of operators that can be part of {@link WithKeyValues}. */
-    sealed interface Combinable extends OfOperator {}
+    /** A command that can be part of {@link WithKeyValues}. */
+    sealed interface Combinable extends Command {}
 
     /** Registers nodes, or changes them. A known id keeps its ordinal and becomes ready. */
     record RegisterNodes(List<Node> nodes) implements OfClient {
@@ -89,6 +89,19 @@ public sealed interface Command {
         /** Refuses null. */
         public StopJob {
             Required.value("StopJob.job", job);
+        }
+    }
+
+    /**
+     * {@link StopJob} or {@link PurgeJob} with options.
+     *
+     * @param evalPriority of the evaluation; 0 = the job's
+     * @param noShutdownDelay whether the clients stop its tasks without their shutdown delays
+     */
+    record DeregisterJob(JobKey job, boolean purge, int evalPriority, boolean noShutdownDelay) implements OfClient {
+        /** Refuses null. */
+        public DeregisterJob {
+            Required.value("DeregisterJob.job", job);
         }
     }
 
@@ -239,6 +252,15 @@ public sealed interface Command {
         }
     }
 
+    /** Sets the eligibility of nodes, which ends their drains, and adds {@code meta} to that of their last drain. */
+    record CancelDrain(SetEligibility eligibility, SortedMap<String, String> meta) implements OfOperator {
+        /** Takes an ordered copy. */
+        public CancelDrain {
+            Required.value("CancelDrain.eligibility", eligibility);
+            meta = Required.map("CancelDrain.meta", meta);
+        }
+    }
+
     /** Begins to drain nodes. Nodes that are being drained get the new options. */
     record DrainNodes(List<String> nodeIds, DrainSpec spec) implements OfOperator {
         /** Takes an ordered copy. */
@@ -293,7 +315,7 @@ public sealed interface Command {
     }
 
     /** Keeps a version under a name, whatever comes after it; an empty tag removes the name. */
-    record TagVersion(JobKey job, long version, String tag) implements OfClient {
+    record TagVersion(JobKey job, long version, String tag) implements OfClient, Combinable {
         /** Refuses null. */
         public TagVersion {
             Required.value("TagVersion.job", job);
@@ -357,6 +379,19 @@ public sealed interface Command {
         public JobKey child() {
             JobKey parent = dispatch.parent();
             return new JobKey(parent.namespace(), parent.id() + "/dispatch-" + name);
+        }
+    }
+
+    /**
+     * Starts a child that has another priority than its parent.
+     *
+     * @param name as for {@link DispatchNamed}; empty = {@link DispatchJob#childAt}
+     */
+    record DispatchWithPriority(DispatchJob dispatch, String name, int priority) implements OfClient {
+        /** Refuses null. */
+        public DispatchWithPriority {
+            Required.value("DispatchWithPriority.dispatch", dispatch);
+            Required.value("DispatchWithPriority.name", name);
         }
     }
 
@@ -434,7 +469,7 @@ public sealed interface Command {
     record BeginEpoch(long originMs, long salt) implements Command {}
 
     /** Creates or changes a node pool. */
-    record PutNodePool(NodePool pool) implements Combinable {
+    record PutNodePool(NodePool pool) implements OfOperator, Combinable {
         /** Refuses null. */
         public PutNodePool {
             Required.value("PutNodePool.pool", pool);
@@ -445,7 +480,7 @@ public sealed interface Command {
      * Removes a node pool; refused while a node is in it or a job that names it is under way. Pools that nodes are in
      * exist without being stored.
      */
-    record DropNodePool(String name) implements Combinable {
+    record DropNodePool(String name) implements OfOperator, Combinable {
         /** Refuses null. */
         public DropNodePool {
             Required.value("DropNodePool.name", name);
@@ -453,7 +488,7 @@ public sealed interface Command {
     }
 
     /** Registers or changes a volume. */
-    record PutVolume(Volume volume) implements Combinable {
+    record PutVolume(Volume volume) implements OfOperator, Combinable {
         /** Refuses null. */
         public PutVolume {
             Required.value("PutVolume.volume", volume);
@@ -461,7 +496,7 @@ public sealed interface Command {
     }
 
     /** Removes a volume; refused while it is claimed. */
-    record DropVolume(String namespace, String id) implements Combinable {
+    record DropVolume(String namespace, String id) implements OfOperator, Combinable {
         /** Refuses null. */
         public DropVolume {
             Required.value("DropVolume.namespace", namespace);
@@ -494,7 +529,15 @@ public sealed interface Command {
         }
     }
 
-    /** The same for the version of a job of several regions. */
+    /** The same, and its evaluation has {@code evalPriority} instead of the job's priority. The source may be empty. */
+    record SubmitWithPriority(SubmitWithSource submission, int evalPriority) implements OfOperator {
+        /** Refuses null. */
+        public SubmitWithPriority {
+            Required.value("SubmitWithPriority.submission", submission);
+        }
+    }
+
+    /** Like {@link SubmitWithSource}, for the version of a job of several regions. */
     record StageWithSource(StageJob stage, Opaque source) implements Command {
         /** Refuses null. */
         public StageWithSource {

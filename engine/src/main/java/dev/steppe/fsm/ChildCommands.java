@@ -38,6 +38,18 @@ final class ChildCommands {
 
     /** Creates a child with a chosen name, unless it exists. */
     CommandOutcome dispatch(EntryTx entry, Command.DispatchNamed command) {
+        return dispatch(entry, command, 0);
+    }
+
+    /** Creates a child with a priority of its own. */
+    CommandOutcome dispatch(EntryTx entry, Command.DispatchWithPriority command) {
+        Command.DispatchJob dispatch = command.dispatch();
+        return command.name().isEmpty()
+                ? dispatch(entry, dispatch, dispatch.childAt(entry.index()), command.priority())
+                : dispatch(entry, new Command.DispatchNamed(dispatch, command.name()), command.priority());
+    }
+
+    private CommandOutcome dispatch(EntryTx entry, Command.DispatchNamed command, int priority) {
         if (!entry.state().follows(ApplyRule.DISPATCHES_HAVE_NAMES)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
@@ -48,11 +60,16 @@ final class ChildCommands {
                     JobRules.NAME_MAX_CHARS,
                     command.name().length());
         }
-        return entry.state().job(child) == null ? dispatch(entry, command.dispatch(), child) : entry.done();
+        return entry.state().job(child) == null ? dispatch(entry, command.dispatch(), child, priority) : entry.done();
     }
 
     /** Creates the child {@code key} of a parameterized job. */
     CommandOutcome dispatch(EntryTx entry, Command.DispatchJob command, JobKey key) {
+        return dispatch(entry, command, key, 0);
+    }
+
+    /** {@code priority}: 0 = that of the parent. */
+    private CommandOutcome dispatch(EntryTx entry, Command.DispatchJob command, JobKey key, int priority) {
         JobVersion parent = entry.state().job(command.parent());
         if (parent == null) {
             return JobCommands.missing(entry, command.parent());
@@ -71,7 +88,7 @@ final class ChildCommands {
         if (refusal != null) {
             return entry.refused(refusal);
         }
-        Job spec = parent.spec();
+        Job spec = priority == 0 ? parent.spec() : parent.spec().withPriority(priority);
         SortedMap<String, String> meta = new TreeMap<>(spec.meta());
         meta.putAll(command.meta());
         Job child = child(

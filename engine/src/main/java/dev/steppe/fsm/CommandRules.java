@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.feasible.SubmissionRules;
+import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.node.Node;
@@ -71,6 +72,22 @@ public final class CommandRules {
 
     static @Nullable Refusal registration(Command.RegisterNodes command, ValidationContext context) {
         return violated(RefusalCode.NODE_INVALID, NodeRules.refusal(command.nodes()));
+    }
+
+    static @Nullable Refusal deregistration(Command.DeregisterJob command, ValidationContext context) {
+        Refusal refusal = command.evalPriority() == 0 ? null : priority(command.evalPriority());
+        return refusal != null ? refusal : stop(new Command.StopJob(command.job()), context);
+    }
+
+    static @Nullable Refusal prioritized(Command.SubmitWithPriority command, ValidationContext context) {
+        Refusal refusal = priority(command.evalPriority());
+        return refusal != null ? refusal : submission(command.submission().submission(), context);
+    }
+
+    static @Nullable Refusal priority(int priority) {
+        return priority >= JobRules.PRIORITY_MIN && priority <= JobRules.PRIORITY_MAX
+                ? null
+                : Refusal.of(RefusalCode.PRIORITY_INVALID, JobRules.PRIORITY_MIN, JobRules.PRIORITY_MAX, priority);
     }
 
     static @Nullable Refusal drain(Command.DrainNodes command, ValidationContext context) {

@@ -31,8 +31,16 @@ public final class CommandTable {
                     .validatedBy(CommandRules::stop)
                     .appliedBy((entry, command) -> JobCommands.stop(entry, command.job())),
             row(CommandFormats.PURGE_JOB, Role.JOB_OWNER).appliedBy(JobCommands::purge),
+            row(CommandFormats.DEREGISTER_JOB, Role.JOB_OWNER)
+                    .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "stop a job with these options")
+                    .validatedBy(CommandRules::deregistration)
+                    .appliedBy(JobCommands::deregister),
             row(CommandFormats.SCALE_GROUP, Role.JOB_OWNER)
                     .appliedWith((handlers, entry, command) -> handlers.versions.scale(entry, command)),
+            row(CommandFormats.SUBMIT_WITH_PRIORITY, Role.OPERATOR)
+                    .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "set the priority of an evaluation")
+                    .validatedBy(CommandRules::prioritized)
+                    .appliedWith(JobRecords::submitWithPriority),
             row(CommandFormats.SCALE_WITH_EVENT, Role.OPERATOR)
                     .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
                     .appliedWith(JobRecords::scale),
@@ -49,6 +57,10 @@ public final class CommandTable {
             row(CommandFormats.DISPATCH_NAMED, Role.JOB_OWNER)
                     .since(ApplyRule.DISPATCHES_HAVE_NAMES, "do that")
                     .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
+            row(CommandFormats.DISPATCH_WITH_PRIORITY, Role.JOB_OWNER)
+                    .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "dispatch a job with a priority")
+                    .validatedBy((command, context) -> CommandRules.priority(command.priority()))
+                    .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
             row(CommandFormats.LAUNCH_PERIODIC, Role.OPERATOR)
                     .appliedWith((handlers, entry, command) -> handlers.children.launch(entry, command)),
             // Evaluations, plans and allocations
@@ -64,6 +76,10 @@ public final class CommandTable {
                     .since(ApplyRule.REPORTS_SHARE_ENTRIES, "take reports of several nodes")
                     .appliedBy(ReportCommands::report),
             row(CommandFormats.MARK_ALLOCATIONS, Role.OPERATOR)
+                    .since(
+                            ApplyRule.REQUESTS_HAVE_OPTIONS,
+                            "skip shutdown delays",
+                            command -> command.transition().noShutdownDelay())
                     .validatedBy(CommandRules::marks)
                     .appliedBy(ReportCommands::mark),
             // Deployments and rollouts
@@ -95,6 +111,11 @@ public final class CommandTable {
                     .since(ApplyRule.DRAINS_EMPTY_NODES, "drain nodes")
                     .validatedBy(CommandRules::drain)
                     .appliedBy(DrainCommands::drain),
+            row(CommandFormats.CANCEL_DRAIN, Role.OPERATOR)
+                    .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "annotate the end of a drain")
+                    .validatedBy((command, context) ->
+                            CommandRules.knownNodes(command.eligibility().nodeIds(), context))
+                    .appliedBy(DrainCommands::cancel),
             row(CommandFormats.FINISH_DRAIN, Role.LEADER)
                     .since(ApplyRule.DRAINS_EMPTY_NODES, "drain nodes")
                     .appliedBy(DrainCommands::finish),

@@ -1,7 +1,6 @@
 package dev.steppe.fsm;
 
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -16,6 +15,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.state.ScaledCounts;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -179,13 +179,6 @@ final class DeploymentTransitions {
                 : membership;
     }
 
-    /** {@code next}, a version that replaces {@code current}, with the counts to which operators scaled the job. */
-    static Job keepingScale(EntryTx entry, @Nullable JobVersion current, Job next) {
-        return current != null && !current.stopped() && entry.state().follows(ApplyRule.SCALING_KEEPS_VERSIONS)
-                ? Interpolation.keepingScale(current.spec(), next)
-                : next;
-    }
-
     /** Marks a deployment as successful and its version as stable. */
     static Deployment succeed(EntryTx entry, Deployment deployment) {
         JobVersion row =
@@ -318,7 +311,7 @@ final class DeploymentTransitions {
         if (stable == null) {
             return "; not rolling back: no version is stable";
         }
-        Job spec = keepingScale(entry, current, stable.spec());
+        Job spec = ScaledCounts.keep(entry.state(), current, stable.spec());
         long hash = spec.equals(stable.spec()) ? stable.specHash() : entry.specHash(spec);
         if (hash == current.specHash()) {
             return "; not rolling back: version " + stable.version() + " has the same spec";

@@ -10,6 +10,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.refusal.RefusalCode;
+import java.util.List;
 
 /** Begins and ends the drains of nodes ({@code engine/docs/nodes.md#draining}). */
 final class DrainCommands {
@@ -23,6 +24,31 @@ final class DrainCommands {
         return refusal.isEmpty()
                 ? NodeCommands.drain(entry, command.nodeIds(), command.spec())
                 : entry.refused(RefusalCode.DRAIN_INVALID, refusal);
+    }
+
+    /** A node that was never drained has no place for the meta. */
+    static CommandOutcome cancel(EntryTx entry, Command.CancelDrain command) {
+        List<String> nodeIds = command.eligibility().nodeIds();
+        for (NodeRow node : NodeCommands.named(entry, nodeIds)) {
+            Drains.Ended last = node.drains()
+                    .end(Drains.Outcome.CANCELLED, entry.nowMs())
+                    .withLastMeta(command.meta())
+                    .last();
+            String refusal = DrainSpec.withoutDeadline()
+                    .withMeta(last == null ? command.meta() : last.meta())
+                    .refusal();
+            if (!refusal.isEmpty()) {
+                return entry.refused(RefusalCode.DRAIN_INVALID, refusal);
+            }
+        }
+        CommandOutcome outcome = NodeCommands.setEligibility(entry, command.eligibility());
+        if (!(outcome instanceof CommandOutcome.Refused)) {
+            for (NodeRow node : NodeCommands.named(entry, nodeIds)) {
+                entry.state()
+                        .putDrains(node, node.eligibility(), node.drains().withLastMeta(command.meta()), entry.index());
+            }
+        }
+        return outcome;
     }
 
     /** Skips nodes whose drain was cancelled, and those that are not empty. */

@@ -11,7 +11,9 @@ import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.ValidJobs;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.placement.History.Transition;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands that submit, stop and purge jobs of one region. */
 final class JobCommands {
+    private static final Transition NO_SHUTDOWN_DELAY = new Transition(false, false, false, false, true);
+
     private final ToLongFunction<Job> specHash;
     private final ValidJobs valid = new ValidJobs();
 
@@ -110,6 +114,25 @@ final class JobCommands {
 
     /** Stops the job. */
     static CommandOutcome stop(EntryTx entry, JobKey key) {
+        return stop(entry, key, 0);
+    }
+
+    /** Stops or purges the job, and marks its allocations if their shutdown delays are to be skipped. */
+    static CommandOutcome deregister(EntryTx entry, Command.DeregisterJob command) {
+        JobKey key = command.job();
+        if (command.noShutdownDelay() && entry.state().job(key) != null) {
+            for (Allocation row : entry.state().allocationsOfJob(key)) {
+                if (!row.status().client().isTerminal()) {
+                    ReportCommands.mark(entry, row, NO_SHUTDOWN_DELAY);
+                }
+            }
+        }
+        return command.purge()
+                ? purge(entry, new Command.PurgeJob(key, command.evalPriority()))
+                : stop(entry, key, command.evalPriority());
+    }
+
+    private static CommandOutcome stop(EntryTx entry, JobKey key, int evalPriority) {
         JobVersion current = entry.state().job(key);
         if (current == null && entry.state().staged(key) == null) {
             return missing(entry, key);
@@ -121,10 +144,7 @@ final class JobCommands {
         }
         JobVersion stopped = JobRows.stopped(current, entry.index());
         entry.state().putJob(stopped);
-        // A parent has no allocations of its own, so there is nothing to evaluate.
-        long evalId =
-                current.spec().lineage().isParent() ? 0 : entry.createEvaluation(stopped, Trigger.JOB_DEREGISTER, 0, 0);
-        return registered(entry, stopped, evalId);
+        return registered(entry, stopped, evaluate(entry, stopped, Trigger.JOB_DEREGISTER, evalPriority));
     }
 
     /**
@@ -144,13 +164,18 @@ final class JobCommands {
         }
         entry.state().purgeJob(key);
         JobRecords.dropOrphans(entry, key);
-        EvaluationRequest request = EvaluationRequest.of(current, Trigger.JOB_DEREGISTER);
-        boolean isParent = current.spec().lineage().isParent();
-        long evalId = isParent
-                ? 0
-                : entry.createEvaluation(
-                        command.priority() > 0 ? request.withPriority(command.priority()) : request, 0, 0);
-        return registered(entry, current, evalId);
+        return registered(entry, current, evaluate(entry, current, Trigger.JOB_DEREGISTER, command.priority()));
+    }
+
+    /**
+     * Creates an evaluation with {@code priority}, or the job's if that is 0; none for a parent, which runs nothing.
+     */
+    private static long evaluate(EntryTx entry, JobVersion job, Trigger trigger, int priority) {
+        if (job.spec().lineage().isParent()) {
+            return 0;
+        }
+        EvaluationRequest request = EvaluationRequest.of(job, trigger);
+        return entry.createEvaluation(priority > 0 ? request.withPriority(priority) : request, 0, 0);
     }
 
     static CommandOutcome missing(EntryTx entry, JobKey key) {

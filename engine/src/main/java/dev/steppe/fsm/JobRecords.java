@@ -10,6 +10,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateTx;
 
@@ -27,6 +28,21 @@ final class JobRecords {
         CommandOutcome outcome = handlers.jobs.submit(entry, command.submission());
         if (outcome instanceof CommandOutcome.JobRegistered registered) {
             putSource(entry, command.submission().job().key(), registered.version(), command.source());
+        }
+        return outcome;
+    }
+
+    /** The same; the evaluation gets its priority before any view shows it. */
+    static CommandOutcome submitWithPriority(
+            CommandHandlers handlers, EntryTx entry, Command.SubmitWithPriority command) {
+        CommandOutcome outcome = submit(handlers, entry, command.submission());
+        Evaluation created = outcome instanceof CommandOutcome.JobRegistered registered
+                ? entry.state().evaluation(registered.evalId())
+                : null;
+        if (created != null) {
+            entry.state()
+                    .putEvaluation(
+                            created.toBuilder().priority(command.evalPriority()).build());
         }
         return outcome;
     }

@@ -81,23 +81,22 @@ final class ReportCommands {
         for (AllocationId id : command.ids()) {
             Allocation row = entry.state().allocation(id);
             if (row != null) {
-                Transition before = row.history().transition();
-                Transition given = command.transition();
-                Transition now = new Transition(
-                        before.migrate() || given.migrate(),
-                        before.reschedule() || given.reschedule(),
-                        before.forceReschedule() || given.forceReschedule(),
-                        before.migrateDisablePlacement() || given.migrateDisablePlacement());
-                if (!now.equals(before)) {
-                    entry.state()
-                            .putAllocation(AllocationRows.with(
-                                    entry, row, row.history().withTransition(now)));
-                }
+                mark(entry, row, command.transition());
                 marks.triggers.put(row.slot().job(), command.trigger());
             }
         }
         marks.createEvaluation();
         return entry.done();
+    }
+
+    /** Adds {@code transition} to what is requested for {@code row}. */
+    static void mark(EntryTx entry, Allocation row, Transition transition) {
+        Transition before = row.history().transition();
+        Transition now = before.and(transition);
+        if (!now.equals(before)) {
+            entry.state()
+                    .putAllocation(AllocationRows.with(entry, row, row.history().withTransition(now)));
+        }
     }
 
     private void createEvaluation() {

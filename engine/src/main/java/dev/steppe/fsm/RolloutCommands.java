@@ -21,6 +21,7 @@ import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.rollout.VerbOutcome;
+import dev.steppe.state.ScaledCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -234,7 +235,7 @@ final class RolloutCommands {
         if (newest == null || staged == null) {
             return moved(entry, VerbOutcome.REFUSED, pending);
         }
-        Job spec = DeploymentTransitions.keepingScale(entry, current, staged.spec());
+        Job spec = ScaledCounts.keep(entry.state(), current, staged.spec());
         long hash = spec.equals(staged.spec()) ? staged.specHash() : entry.specHash(spec);
         JobVersion row = JobRows.next(current, spec, staged.version(), staged.version(), hash, entry.index());
         // Stored again below: the source of a first version is older than the job, like that of a purged one.

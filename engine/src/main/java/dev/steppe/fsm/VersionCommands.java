@@ -215,9 +215,7 @@ final class VersionCommands {
             for (Allocation row : entry.state().allocationsOfJob(key)) {
                 if (row.status().client() == ClientStatus.FAILED
                         && row.history().next() == null) {
-                    Transition before = row.history().transition();
-                    Transition forced = new Transition(
-                            before.migrate(), before.reschedule(), true, before.migrateDisablePlacement());
+                    Transition forced = row.history().transition().and(new Transition(false, false, true, false));
                     entry.state()
                             .putAllocation(AllocationRows.with(
                                     entry, row, row.history().withTransition(forced)));

@@ -38,6 +38,7 @@ import dev.steppe.gateway.GatewayMessage.OfServer;
 import dev.steppe.gateway.GatewayMessage.Propose;
 import dev.steppe.gateway.GatewayMessage.Read;
 import dev.steppe.gateway.GatewayMessage.ReadAllocationStates;
+import dev.steppe.gateway.GatewayMessage.ReadShutdown;
 import dev.steppe.gateway.GatewayMessage.ReadSpec;
 import dev.steppe.gateway.GatewayMessage.ReadVariables;
 import dev.steppe.gateway.GatewayMessage.Refused;
@@ -46,6 +47,7 @@ import dev.steppe.gateway.GatewayMessage.Renewed;
 import dev.steppe.gateway.GatewayMessage.Rollout;
 import dev.steppe.gateway.GatewayMessage.ServerPlace;
 import dev.steppe.gateway.GatewayMessage.Servers;
+import dev.steppe.gateway.GatewayMessage.Shutdown;
 import dev.steppe.gateway.GatewayMessage.Spec;
 import dev.steppe.gateway.GatewayMessage.Steer;
 import dev.steppe.gateway.GatewayMessage.Submit;
@@ -106,6 +108,7 @@ public final class GatewayCodec {
     private static final int SERVERS = 22;
     private static final int ASSIGNMENT_CHANGES = 23;
     private static final int CHANGED_VARIABLES = 24;
+    private static final int SHUTDOWN = 26;
     private static final int ROLLOUT = 27;
     private static final int ALLOCATION_STATES = 29;
     private static final int REFUSED_WITH_CODE = 28;
@@ -121,6 +124,7 @@ public final class GatewayCodec {
     private static final int DELETE_EVALUATIONS = 39;
     private static final int FIND_SERVERS = 40;
     private static final int WATCH_VARIABLES = 41;
+    private static final int READ_SHUTDOWN = 44;
     private static final int READ_ALLOCATION_STATES = 49;
     /** Six longs, a short, four empty strings, and an empty set of held resources. */
     private static final int ASSIGNMENT_MIN_BYTES = 57;
@@ -235,6 +239,9 @@ public final class GatewayCodec {
         } else if (ask instanceof ReadSpec read) {
             AllocationId id = read.allocation();
             writer.u8(READ_SPEC).i64(read.requestId()).i64(id.term()).i64(id.sequence());
+        } else if (ask instanceof ReadShutdown read) {
+            AllocationId id = read.allocation();
+            writer.u8(READ_SHUTDOWN).i64(read.requestId()).i64(id.term()).i64(id.sequence());
         } else if (ask instanceof ReadVariables read) {
             AllocationId id = read.allocation();
             writer.u8(READ_VARIABLES).i64(read.requestId()).i64(id.term()).i64(id.sequence());
@@ -305,6 +312,8 @@ public final class GatewayCodec {
             writer.u8(VARIABLES).i64(variables.requestId());
             writer.var(variables.variables().size());
             variables.variables().forEach(one -> BasicCodecs.OPAQUE.put(one.items(), writer.text(one.path())));
+        } else if (answer instanceof Shutdown shutdown) {
+            writer.u8(SHUTDOWN).i64(shutdown.requestId()).flag(shutdown.skipsDelay());
         } else if (answer instanceof ChangedVariables changed) {
             writer.u8(CHANGED_VARIABLES).i64(changed.requestId());
             marks(changed.changed());
@@ -409,6 +418,7 @@ public final class GatewayCodec {
             case RENEW -> new Renew(requestId, reader.texts());
             case WATCH -> new Watch(requestId, reader.text(), reader.i64());
             case READ_SPEC -> new ReadSpec(requestId, new AllocationId(reader.i64(), reader.i64()));
+            case READ_SHUTDOWN -> new ReadShutdown(requestId, new AllocationId(reader.i64(), reader.i64()));
             case READ_VARIABLES -> new ReadVariables(requestId, new AllocationId(reader.i64(), reader.i64()));
             case WATCH_VARIABLES -> new WatchVariables(requestId, reader.text(), marks());
             case READ_ALLOCATION_STATES -> new ReadAllocationStates(requestId, reader.text());
@@ -475,6 +485,7 @@ public final class GatewayCodec {
             case RENEWED -> new Renewed(requestId, reader.i64(), reader.texts());
             case MEMBERS -> new Members(requestId, members());
             case VARIABLES -> new Variables(requestId, variables());
+            case SHUTDOWN -> new Shutdown(requestId, reader.flag());
             case CHANGED_VARIABLES -> new ChangedVariables(requestId, marks());
             case ALLOCATION_STATES -> new AllocationStates(requestId, STATES.take(reader));
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());

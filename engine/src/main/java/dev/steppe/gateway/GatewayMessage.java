@@ -177,6 +177,14 @@ public sealed interface GatewayMessage {
         }
     }
 
+    /** Requests how a client is to stop an allocation. Answered {@link Shutdown}; servers of older builds refuse it. */
+    record ReadShutdown(long requestId, AllocationId allocation) implements Ask {
+        /** Refuses null. */
+        public ReadShutdown {
+            Required.value("ReadShutdown.allocation", allocation);
+        }
+    }
+
     /**
      * Requests the variables that the tasks of an allocation may read. Answered {@link Variables}; refused unless the
      * allocation is on the machine of the client.
@@ -396,6 +404,9 @@ public sealed interface GatewayMessage {
             Required.value("Spec.job", job);
         }
     }
+
+    /** How an allocation is stopped: without the shutdown delays of its job if an operator requested that. */
+    record Shutdown(long requestId, boolean skipsDelay) implements Answer {}
 
     /** The variables that exist, of those that were requested. */
     record Variables(long requestId, List<Variable> variables) implements Answer {

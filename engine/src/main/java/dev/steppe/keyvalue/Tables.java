@@ -43,6 +43,7 @@ public final class Tables {
             VARIABLES,
             VariableLock.TABLE,
             JobSource.TABLE,
+            TagDetails.TABLE,
             ScalingHistory.TABLE,
             AutopilotConfig.TABLE,
             SERVER_ADDRESSES,

@@ -127,6 +127,13 @@ final class Assignments {
                 row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
     }
 
+    /** How an allocation is to be stopped. */
+    static Answer shutdown(GatewayMessage.ReadShutdown request, StateView view) {
+        Allocation row = view.allocation(request.allocation());
+        return new GatewayMessage.Shutdown(
+                request.requestId(), row != null && row.history().transition().noShutdownDelay());
+    }
+
     /** The job that an allocation runs. */
     static Answer spec(GatewayMessage.ReadSpec request, StateView view) {
         Allocation row = view.allocation(request.allocation());

@@ -82,6 +82,8 @@ public final class RequestHandler {
             answered.accept(Assignments.of(sync.requestId(), sync.nodeIds(), view));
         } else if (ask instanceof GatewayMessage.ReadAllocationStates read) {
             answered.accept(Assignments.states(read, view));
+        } else if (ask instanceof GatewayMessage.ReadShutdown read) {
+            answered.accept(Assignments.shutdown(read, view));
         } else if (ask instanceof GatewayMessage.ReadSpec read) {
             answered.accept(Assignments.spec(read, view));
         } else if (proposals.isFull() || reports.isFull()) {

@@ -38,6 +38,7 @@ final class AuthorizerTest {
             "Watch",
             "WatchVariables",
             "ReadSpec",
+            "ReadShutdown",
             "ReadAllocationStates",
             "RegisterNodes",
             "ReportAllocations");
@@ -48,6 +49,8 @@ final class AuthorizerTest {
             "Steer",
             "StopJob",
             "PurgeJob",
+            "DeregisterJob",
+            "DispatchWithPriority",
             "ScaleGroup",
             "RevertJob",
             "TagVersion",

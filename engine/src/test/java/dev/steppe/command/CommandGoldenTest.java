@@ -240,6 +240,8 @@ final class CommandGoldenTest {
                         new Command.DropNodePool("gpu"),
                         new Command.WriteKeyValues(List.of(Write.delete("node-pool/gpu", 41)))),
                 new Command.SubmitWithSource(new Command.SubmitJob(job(), 41, 61_000), Opaque.of("{}")),
+                new Command.SubmitWithPriority(
+                        new Command.SubmitWithSource(new Command.SubmitJob(job(), 41, 61_000), Opaque.of("{}")), 70),
                 new Command.StageWithSource(
                         new Command.StageJob(
                                 job(),
@@ -260,6 +262,14 @@ final class CommandGoldenTest {
                 new Command.SetSchedulerConfig(SchedulerConfig.DEFAULT),
                 new Command.RaiseLevel(1),
                 new Command.BeginEpoch(1_798_000_000_000L, -7),
+                new Command.DeregisterJob(SHOP, true, 70, true),
+                new Command.DispatchWithPriority(
+                        new Command.DispatchJob(SHOP, new TreeMap<>(Map.of("who", "me")), Opaque.of("text"), 9),
+                        "once",
+                        70),
+                new Command.CancelDrain(
+                        new Command.SetEligibility(List.of("node-1"), NodeRow.Eligibility.ELIGIBLE),
+                        new TreeMap<>(Map.of("message", "done"))),
                 new Command.PutNodePool(new NodePool("gpu", "", SchedulerConfig.Algorithm.SPREAD, true)),
                 new Command.PutVolume(new Volume(
                         "default",

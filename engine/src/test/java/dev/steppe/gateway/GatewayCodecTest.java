@@ -139,6 +139,18 @@ final class GatewayCodecTest {
     }
 
     @Example
+    void keepsTheFormOfMessagesAboutShutdowns() throws MalformedBytes {
+        GatewayMessage read = new GatewayMessage.ReadShutdown(7, new AllocationId(1, 2));
+        GatewayMessage shutdown = new GatewayMessage.Shutdown(7, true);
+        assertEquals("012c070000000000000001000000000000000200000000000000", hex(read));
+        assertEquals("011a070000000000000001", hex(shutdown));
+        for (GatewayMessage message : List.of(read, shutdown)) {
+            byte[] bytes = bytes(message);
+            assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
+        }
+    }
+
+    @Example
     void keepsTheFormOfChangedAssignments() {
         AllocationId id = new AllocationId(2, 3);
         assertEquals(

@@ -147,7 +147,19 @@ public enum ApplyRule {
     /**
      * Leaders begin epochs, and the state keeps the wall-clock times of its entries. Before, the command is refused.
      */
-    KEEPS_TIMELINE(2);
+    KEEPS_TIMELINE(2),
+
+    /**
+     * Requests may set the priority of their evaluation or of a dispatched job, skip shutdown delays, and annotate the
+     * end of a drain. Before, the commands for these are refused.
+     */
+    REQUESTS_HAVE_OPTIONS(2),
+
+    /**
+     * A job of several regions that is stopped and started again has the counts to which it was scaled in each region.
+     * Before, it had those of its submission.
+     */
+    STOPPED_JOBS_KEEP_THEIR_SCALE(2);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 2;

@@ -40,8 +40,10 @@ public final class JobRules {
     /** Longest duration in an update policy: a thousand days. */
     public static final long TIME_MAX_MS = 86_400_000_000L;
 
-    private static final int PRIORITY_MIN = 1;
-    private static final int PRIORITY_MAX = 100;
+    /** The lowest priority of a job or an evaluation. */
+    public static final int PRIORITY_MIN = 1;
+    /** The highest. */
+    public static final int PRIORITY_MAX = 100;
 
     private final Job job;
     private final JobProblems problems = new JobProblems();

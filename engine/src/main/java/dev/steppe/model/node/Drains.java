@@ -2,6 +2,7 @@ package dev.steppe.model.node;
 
 import dev.steppe.base.Required;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,16 @@ public record Drains(@Nullable Drain current, @Nullable Ended last) {
     /** The same after an operator requested a drain at {@code nowMs}; one that is under way gets the new options. */
     public Drains begin(DrainSpec spec, long nowMs) {
         return new Drains(Drain.of(spec, current == null ? nowMs : current.startTimeMs(), nowMs), last);
+    }
+
+    /** The same with {@code meta} over that of the last drain; unchanged if there was none. */
+    public Drains withLastMeta(SortedMap<String, String> meta) {
+        if (last == null) {
+            return this;
+        }
+        TreeMap<String, String> merged = new TreeMap<>(last.meta());
+        merged.putAll(meta);
+        return new Drains(current, new Ended(last.outcome(), last.startTimeMs(), last.endTimeMs(), merged));
     }
 
     /** The same after the current drain ended; unchanged if there is none. */

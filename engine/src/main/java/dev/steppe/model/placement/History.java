@@ -36,11 +36,35 @@ public record History(
         states = List.copyOf(states);
     }
 
-    /** What a drain, an operator or a deployment requested for the allocation. */
+    /**
+     * What a drain, an operator or a deployment requested for the allocation.
+     *
+     * @param noShutdownDelay its client stops the tasks without their shutdown delays
+     */
     public record Transition(
-            boolean migrate, boolean reschedule, boolean forceReschedule, boolean migrateDisablePlacement) {
+            boolean migrate,
+            boolean reschedule,
+            boolean forceReschedule,
+            boolean migrateDisablePlacement,
+            boolean noShutdownDelay) {
         /** No request. */
         public static final Transition NONE = new Transition(false, false, false, false);
+
+        /** With the shutdown delays. */
+        public Transition(
+                boolean migrate, boolean reschedule, boolean forceReschedule, boolean migrateDisablePlacement) {
+            this(migrate, reschedule, forceReschedule, migrateDisablePlacement, false);
+        }
+
+        /** What this or {@code other} requests. */
+        public Transition and(Transition other) {
+            return new Transition(
+                    migrate || other.migrate,
+                    reschedule || other.reschedule,
+                    forceReschedule || other.forceReschedule,
+                    migrateDisablePlacement || other.migrateDisablePlacement,
+                    noShutdownDelay || other.noShutdownDelay);
+        }
     }
 
     /** A client status set by the server, and when. */

@@ -68,6 +68,7 @@ public enum RefusalCode {
     REVERT_NEEDS_ROLLOUT(
             Category.INVALID_JOB, "job {job} runs in several regions; submit the earlier spec as a rollout"),
     VERSION_NOT_FOUND(Category.NOT_FOUND, "version {version} of job {job} is not kept"),
+    PRIORITY_INVALID(Category.INVALID_REQUEST, "a priority must be between {min} and {max}, not {priority}"),
     TAG_TOO_LONG(Category.INVALID_JOB, "a tag has at most {limit} characters, this one {length}"),
     TAG_IN_USE(Category.WRONG_STATE, "version {version} of job {job} has the tag {tag}; remove it first"),
     PARENT_NOT_EVALUATED(

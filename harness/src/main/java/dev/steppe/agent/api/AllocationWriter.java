@@ -83,7 +83,8 @@ public final class AllocationWriter {
                 .put("Migrate", transition.migrate())
                 .put("Reschedule", transition.reschedule())
                 .put("ForceReschedule", transition.forceReschedule())
-                .put("MigrateDisablePlacement", transition.migrateDisablePlacement());
+                .put("MigrateDisablePlacement", transition.migrateDisablePlacement())
+                .put("NoShutdownDelay", transition.noShutdownDelay());
         ClientStatus status = ReportedTasks.status(rows.view(), row);
         node.put("ClientStatus", words(status));
         node.put("ClientDescription", clientDescription(status));

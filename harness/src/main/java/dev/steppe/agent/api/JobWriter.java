@@ -8,14 +8,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.json.JobDocumentWriter;
 import dev.steppe.agent.json.Times;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.Interpolation;
+import dev.steppe.keyvalue.TagDetails;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.state.ScaledCounts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,9 +48,7 @@ public final class JobWriter {
         long createIndex =
                 current == null ? staged.stagedIndex() : current.indexes().createIndex();
         return new JobVersion(
-                current != null && !current.stopped() && rows.view().follows(ApplyRule.SCALING_KEEPS_VERSIONS)
-                        ? Interpolation.keepingScale(current.spec(), staged.spec())
-                        : staged.spec(),
+                ScaledCounts.keep(rows.view(), current, staged.spec()),
                 staged.version(),
                 staged.version(),
                 staged.specHash(),
@@ -106,16 +104,18 @@ public final class JobWriter {
         node.put("Stable", row.stable());
         node.put("Version", row.version());
         node.put("SubmitTime", row.submitTimeMs() * Times.NANOS_PER_MILLI);
-        if (row.tag().isEmpty()) {
-            node.putNull("VersionTag");
-        } else {
-            node.putObject("VersionTag")
-                    .put("Name", row.tag())
-                    .put("Description", "")
-                    .putNull("TaggedTime");
-        }
+        node.set("VersionTag", row.tag().isEmpty() ? null : tag(row));
         indexes(node, row);
         return node;
+    }
+
+    /** The tag of a version that has one. */
+    public ObjectNode tag(JobVersion row) {
+        TagDetails details = TagDetails.of(rows.view(), row);
+        ObjectNode node = RegionRows.object()
+                .put("Name", row.tag())
+                .put("Description", details == null ? "" : details.description());
+        return details == null ? node : node.put("TaggedTime", details.timeMs() * Times.NANOS_PER_MILLI);
     }
 
     private static void indexes(ObjectNode node, JobVersion row) {

@@ -66,6 +66,7 @@ public final class ClientSession implements Agent, ClientListener {
     private final JobCodec jobs = new JobCodec();
     private final StoredTaskStates taskStates = new StoredTaskStates();
     private final VariableWatch variableWatch;
+    private final ShutdownWatch shutdownWatch;
     private @Nullable ClientRuntime runtime;
     private volatile boolean isRegistered;
     /** Changes of the machine that the servers know of. */
@@ -121,6 +122,7 @@ public final class ClientSession implements Agent, ClientListener {
     public ClientSession(GatewayClient servers, NanoClock clock, Consumer<String> warnings) {
         this.servers = servers;
         variableWatch = new VariableWatch(servers, this::nowMs);
+        shutdownWatch = new ShutdownWatch(servers, this::nowMs);
         this.clock = clock;
         this.warnings = warnings;
     }
@@ -208,6 +210,7 @@ public final class ClientSession implements Agent, ClientListener {
             workCount += compare(client);
         }
         workCount += variableWatch.doWork(client);
+        workCount += shutdownWatch.doWork(client);
         return workCount;
     }
 
@@ -350,9 +353,10 @@ public final class ClientSession implements Agent, ClientListener {
         }
     }
 
-    private static void stop(ClientRuntime client, AllocationId id, Run run) {
+    private void stop(ClientRuntime client, AllocationId id, Run run) {
         if (!run.isStopping && !run.hasEnded) {
             run.isStopping = true;
+            shutdownWatch.stopping(id);
             client.stop(id, "the allocation is no longer wanted on this machine");
         }
     }
@@ -449,6 +453,7 @@ public final class ClientSession implements Agent, ClientListener {
         Run run = run(id);
         if (!run.hasEnded) {
             run.hasEnded = true;
+            shutdownWatch.ended(id);
             ended.addLast(id);
         }
         while (ended.size() > ENDED_KEPT_MAX) {

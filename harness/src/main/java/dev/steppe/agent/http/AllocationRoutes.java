@@ -33,11 +33,12 @@ final class AllocationRoutes {
                         .with("prefix", "resources", "task_states", "filter", "per_page", "next_token", "reverse"),
                 Route.read("/v1/allocation/{id}", "shows an allocation", "Allocation", AllocationRoutes::show),
                 Route.write(
-                        "PUT",
-                        "/v1/allocation/{id}/stop",
-                        "stops an allocation and replaces it",
-                        "AllocationStopped",
-                        AllocationRoutes::stop));
+                                "PUT",
+                                "/v1/allocation/{id}/stop",
+                                "stops an allocation and replaces it",
+                                "AllocationStopped",
+                                AllocationRoutes::stop)
+                        .with("no_shutdown_delay", "reschedule"));
     }
 
     private static Found list(Call call, RegionState state) {
@@ -102,7 +103,12 @@ final class AllocationRoutes {
         if (row == null) {
             throw new RequestRefused(ERROR, NO_ALLOCATION);
         }
-        History.Transition migrate = new History.Transition(true, false, false, false);
+        History.Transition migrate = new History.Transition(
+                true,
+                call.query().flag("reschedule"),
+                false,
+                false,
+                call.query().flag("no_shutdown_delay"));
         Command command = new Command.MarkAllocations(List.of(row.id()), migrate, Evaluation.Trigger.ALLOC_STOP);
         return call.region().propose(command).thenApply(done -> {
             long evaluation = done.evaluationOf(row.slot().job());

@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.model.job.JobKey;
 import java.io.IOException;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * One request at its route.
@@ -95,6 +97,18 @@ record Call(Region region, Regions regions, Map<String, String> path, Query quer
         } catch (IOException e) {
             throw new IllegalStateException("reading from memory failed", e);
         }
+    }
+
+    /** The object {@code name} of {@code body}, whose values must be plain; empty if it is absent. */
+    static SortedMap<String, String> texts(JsonNode body, String name) {
+        SortedMap<String, String> texts = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> entry : body.path(name).properties()) {
+            if (entry.getValue().isContainerNode()) {
+                throw new RequestRefused(BAD_REQUEST, name + "." + entry.getKey() + " must be a text");
+            }
+            texts.put(entry.getKey(), entry.getValue().asText(""));
+        }
+        return texts;
     }
 
     /** Parses JSON; a missing node if there are no bytes. */

@@ -161,15 +161,10 @@ final class FileRoutes {
         }
     }
 
-    /** Whether the offset of a request counts backwards from the end. */
-    static boolean isFromEnd(Query query) {
-        return query.choice("origin", "start", "end").equals("end");
-    }
-
     private void follow(Call call, HttpServer.Exchange exchange) {
         String path = path(call);
         long offset = call.query().number("offset", 0, "Invalid offset");
-        boolean isFromEnd = isFromEnd(call.query());
+        boolean isFromEnd = call.query().choice("origin", "start", "end").equals("end");
         boolean isFollowed = !call.query().has("follow") || call.query().flag("follow");
         send(call, exchange, (source, lengthBytes) -> {
             long start = isFromEnd ? Math.max(0, lengthBytes - offset) : offset;

@@ -55,7 +55,7 @@ final class FuzzySearch {
     private static CompletionStage<Written> answer(Call call) {
         JsonNode body = call.json();
         String text = body.path("Text").asText("");
-        String context = SearchRoutes.context(body, KINDS);
+        String context = SearchRoutes.context(body.path("Context"), KINDS);
         if (text.length() < TEXT_MIN_CHARS) {
             throw new RequestRefused(BAD_REQUEST, "Text must have " + TEXT_MIN_CHARS + " characters at least");
         }

@@ -48,7 +48,8 @@ final class SearchRoutes {
         JsonNode body = call.json();
         String prefix = body.path("Prefix").asText();
         String context = context(
-                body, Stream.concat(KINDS.stream(), NAMED_KINDS.stream()).toList());
+                body.path("Context"),
+                Stream.concat(KINDS.stream(), NAMED_KINDS.stream()).toList());
         RegionState state = call.region().feed().state();
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         ObjectNode matches = node.putObject("Matches");
@@ -77,9 +78,9 @@ final class SearchRoutes {
         return CompletableFuture.completedFuture(new Written(index, node.put("Index", index)));
     }
 
-    /** What the body searches: one of {@code kinds}, or {@code all}. */
-    static String context(JsonNode body, List<String> kinds) {
-        String context = body.path("Context").asText("");
+    /** The context that {@code field} names: one of {@code kinds}, or {@code all}. */
+    static String context(JsonNode field, List<String> kinds) {
+        String context = field.asText("");
         if (!context.isEmpty() && !context.equals("all") && !kinds.contains(context)) {
             throw new RequestRefused(BAD_REQUEST, "Context must be all or one of " + String.join(", ", kinds));
         }

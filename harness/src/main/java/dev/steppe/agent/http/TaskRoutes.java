@@ -126,7 +126,7 @@ final class TaskRoutes {
         Target target = target(call);
         boolean isError = call.query().choice("type", "stdout", "stderr").equals("stderr");
         boolean isPlain = call.query().flag("plain");
-        boolean isFromEnd = FileRoutes.isFromEnd(call.query());
+        boolean isFromEnd = call.query().choice("origin", "start", "end").equals("end");
         long offset = call.query().number("offset", 0, "Invalid offset");
         boolean isFollowed = call.query().flag("follow");
         target.runtime()

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,15 +17,20 @@ import org.jspecify.annotations.Nullable;
  * @param checkIndex the job must have this index, 0 if it must not exist; -1 = not checked
  * @param checkIndexes the same for the regions of a job of several ones, by region; empty if not checked
  * @param source the file that the job was made of; null if the body has none
+ * @param origin where the job was read from; null if it has none of the fields that only a server sets
  */
 public record JobRequest(
         JobReading reading,
         String region,
         long checkIndex,
         SortedMap<String, Long> checkIndexes,
-        @Nullable JobSource source) {
+        @Nullable JobSource source,
+        @Nullable Origin origin) {
     /** Longest body: a job, and the file that it was made of. */
     public static final int BODY_MAX_BYTES = 4 << 20;
+
+    /** A job was read from {@code region} in {@code version}, which is {@link Long#MAX_VALUE} if it is not named. */
+    public record Origin(String region, long version) {}
 
     /** The body is no JSON, or has no job. */
     public static final class Malformed extends Exception {
@@ -60,7 +66,24 @@ public record JobRequest(
                 outerRegion.isEmpty() ? region : outerRegion,
                 isChecked ? indexOf(outer.member("JobModifyIndex")) : -1,
                 indexesOf(outer.member("CheckIndexes")),
-                JobSource.of(outer.member("Submission")));
+                JobSource.of(outer.member("Submission")),
+                originOf(job, region));
+    }
+
+    private static @Nullable Origin originOf(Json.Obj job, String region) {
+        boolean wasRead = Stream.of("CreateIndex", "ModifyIndex", "JobModifyIndex", "SubmitTime")
+                .anyMatch(name -> numberOf(job.member(name)) > 0);
+        long version = numberOf(job.member("Version"));
+        return wasRead ? new Origin(region, version < 0 ? Long.MAX_VALUE : version) : null;
+    }
+
+    /** -1 unless {@code value} is a whole number. */
+    private static long numberOf(@Nullable Json value) {
+        try {
+            return value instanceof Json.Num number ? Long.parseLong(number.digits()) : -1;
+        } catch (NumberFormatException fraction) {
+            return -1;
+        }
     }
 
     private static String textOf(@Nullable Json value) {

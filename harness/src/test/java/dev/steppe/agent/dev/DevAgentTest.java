@@ -505,7 +505,7 @@ final class DevAgentTest {
     /** A query that sets those of the {@code parameters} of a route that add details to its response. */
     private static String detailFlags(JsonNode parameters) {
         return parameters.findValuesAsText("name").stream()
-                .filter(List.of("diffs", "related", "os", "resources")::contains)
+                .filter(List.of("diffs", "related", "os", "resources", "meta")::contains)
                 .map(name -> name + "=true")
                 .collect(Collectors.joining("&", "?", ""));
     }
