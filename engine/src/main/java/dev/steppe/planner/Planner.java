@@ -299,7 +299,8 @@ public final class Planner {
             Plan plan = new Plan(
                     evaluation.id(),
                     evaluation.job(),
-                    basis(job, wanted.active()),
+                    // The reconciler cancels the deployment of a stopped job; the plan has still read it.
+                    basis(job, job != null && job.stopped() ? view.activeDeployment(job) : wanted.active()),
                     allAtOnce,
                     draft.places(),
                     draft.stops(),
