@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the memory of transfers in flight. Each transfer has a lease; small and large leases have a pool each, and a
  * pool exceeds its capacity by one lease at most. A full pool revokes the leases whose peers have been silent longest,
- * so that stalled peers cannot keep others out. Thread-safe.
+ * so that stalled peers cannot keep others out. Small leases overflow into the large pool. Thread-safe.
  */
 final class MemoryBudget {
     /** Largest lease of the small pool. */
     static final int SMALL_MAX_BYTES = 64 << 10;
+    /** The same for a pinned lease: an ordinary job takes this much once it is parsed, but only for a moment. */
+    private static final int PINNED_SMALL_MAX_BYTES = 512 << 10;
     /** How long a large lease is safe without progress. A small transfer has no reason to last, and no such time. */
     static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -108,8 +110,10 @@ final class MemoryBudget {
             boolean isGranted;
             synchronized (MemoryBudget.this) {
                 leave();
-                Pool target = shared == null && newBytes <= SMALL_MAX_BYTES ? small : large;
                 progressNs = nanoClock.getAsLong();
+                boolean isSmall =
+                        shared == null && newBytes <= (isRevocable ? SMALL_MAX_BYTES : PINNED_SMALL_MAX_BYTES);
+                Pool target = !isReleased && isSmall && small.makeRoom(progressNs, revoked) ? small : large;
                 isGranted = !isReleased && target.makeRoom(progressNs, revoked);
                 if (isGranted) {
                     enter(target, newBytes, isRevocable);

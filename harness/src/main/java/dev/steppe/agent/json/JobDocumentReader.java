@@ -55,6 +55,9 @@ public final class JobDocumentReader {
         "VaultToken"
     };
 
+    /** Reading an object takes hundreds of times the memory of its two braces. */
+    private static final int OBJECTS_MAX = 50_000;
+
     private JobDocumentReader() {}
 
     /** The job in {@code document} (UTF-8, at most 1 MiB), or every problem found in it. */
@@ -87,6 +90,10 @@ public final class JobDocumentReader {
 
     /** The job in {@code document}, without the outer {@code {"Job": …}}, or every problem found in it. */
     public static JobReading read(Json.Obj document) {
+        if (objectCount(document) > OBJECTS_MAX) {
+            String problem = "has more than " + OBJECTS_MAX + " objects; split it into several jobs";
+            return new JobReading.Refused(List.of(DocumentProblem.at("", document.place(), problem)));
+        }
         Problems problems = Problems.strict();
         ObjectReader members = new ObjectReader(document, "", problems);
         if (members.flag("Stop", false)) {
@@ -238,5 +245,17 @@ public final class JobDocumentReader {
         String known = String.join(", ", texts.subList(1, texts.size()));
         strategy.problem(name, "is " + JsonText.printable(text) + "; write " + known + ", or nothing");
         return values[0];
+    }
+
+    private static int objectCount(Json value) {
+        if (value instanceof Json.Obj object) {
+            return 1
+                    + object.members().values().stream()
+                            .mapToInt(JobDocumentReader::objectCount)
+                            .sum();
+        }
+        return value instanceof Json.Arr list
+                ? list.items().stream().mapToInt(JobDocumentReader::objectCount).sum()
+                : 0;
     }
 }

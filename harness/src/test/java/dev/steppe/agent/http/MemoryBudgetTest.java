@@ -43,6 +43,8 @@ final class MemoryBudgetTest {
         assertTrue(lease("new").pin(100));
         assertEquals(List.of("stalled"), revoked);
         assertFalse(stalled.resize(1), "a revoked lease has ended");
+        assertTrue(lease("overflow").pin(100));
+        assertTrue(lease("large").pin(2L * LARGE));
         assertFalse(lease("late").resize(1));
     }
 

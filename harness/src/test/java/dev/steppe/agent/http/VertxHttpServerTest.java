@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
+import dev.steppe.waiting.Eventually;
 import io.vertx.core.Vertx;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,9 +26,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,30 +96,27 @@ final class VertxHttpServerTest {
         return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
     }
 
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            LockSupport.parkNanos(1_000_000);
-        }
-    }
-
     @Test
     void servesSmallRequestsBesideAStalledUploadAndLargeOnesInItsPlace() throws IOException {
         Socket stalled = send("PUT /", 2 * MIB, " ".repeat(MIB + 1));
-        await(() -> requests.usedBytes() >= MIB);
-        assertEquals(OK, put("{}"));
+        Eventually.value(requests::usedBytes, bytes -> bytes >= MIB);
+        assertEquals(OK, put("[" + "0,".repeat(2_000) + "0]"), "as many values as an ordinary job");
         String large = " ".repeat(100_000);
         assertEquals(BUSY, put(large));
-        do { // The last bytes of the stalled upload may still count as progress.
-            nowNs.addAndGet(MemoryBudget.STALL_NS);
-        } while (!put(large).equals(OK));
+        Eventually.equal(
+                OK,
+                () -> { // The last bytes of the stalled upload may still count as progress.
+                    nowNs.addAndGet(MemoryBudget.STALL_NS);
+                    return put(large);
+                });
         assertEquals(BUSY, status(stalled));
-        await(() -> requests.usedBytes() == 0);
+        Eventually.equal(0L, requests::usedBytes);
     }
 
     @Test
     void servesSmallRequestsBesideStalledSmallOnes() throws IOException {
         Socket stalled = send("PUT /", 30_000, " ".repeat(20_000));
-        await(() -> requests.usedBytes() >= 20_000);
+        Eventually.value(requests::usedBytes, bytes -> bytes >= 20_000);
         assertEquals(OK, put("{}"));
         assertEquals(BUSY, status(stalled));
     }
@@ -134,7 +129,7 @@ final class VertxHttpServerTest {
         nowNs.addAndGet(MemoryBudget.STALL_NS);
         assertEquals(BUSY, put(body));
         exchange.answer(Answers.text(200, "done"));
-        await(() -> requests.usedBytes() == 0);
+        Eventually.equal(0L, requests::usedBytes);
         assertEquals(OK, put(body));
     }
 
@@ -142,7 +137,7 @@ final class VertxHttpServerTest {
     void refusesABodyWithTooManyBytesOrValues() throws IOException {
         assertTrue(put(" ".repeat(2 * MIB + 1)).startsWith("HTTP/1.1 413"));
         assertTrue(put("[" + "0,".repeat(VertxRequestReader.VALUES_MAX) + "0]").startsWith("HTTP/1.1 413"));
-        await(() -> requests.usedBytes() == 0);
+        Eventually.equal(0L, requests::usedBytes);
     }
 
     @Test
@@ -155,22 +150,20 @@ final class VertxHttpServerTest {
     @Test
     void disconnectsAStalledReaderWhenAnotherNeedsTheMemory() throws IOException {
         Socket stalled = send("GET /large", 0, "");
-        await(() -> responses.usedBytes() >= LARGE_BYTES);
+        Eventually.value(responses::usedBytes, bytes -> bytes >= LARGE_BYTES);
         assertEquals(OK, put(""));
         assertEquals(BUSY, status(send("GET /large", 0, "")));
-        byte[] body = null;
-        while (body == null) { // The stalled connection progresses until its buffers are full.
-            nowNs.addAndGet(MemoryBudget.STALL_NS);
-            body = download();
-        }
+        byte[] body = Eventually.value(this::downloadLater, bytes -> bytes.length > 0);
         assertArrayEquals(largeBody(), body);
         assertTrue(stalled.getInputStream().readAllBytes().length < LARGE_BYTES);
-        await(() -> responses.usedBytes() == 0);
+        Eventually.equal(0L, responses::usedBytes);
     }
 
-    private byte @Nullable [] download() throws IOException {
+    /** Empty if it is refused: the stalled connection progresses until its buffers are full. */
+    private byte[] downloadLater() throws IOException {
+        nowNs.addAndGet(MemoryBudget.STALL_NS);
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create("http://127.0.0.1:" + port + "/large").toURL().openConnection();
-        return connection.getResponseCode() == 200 ? connection.getInputStream().readAllBytes() : null;
+        return connection.getResponseCode() == 200 ? connection.getInputStream().readAllBytes() : new byte[0];
     }
 }
