@@ -43,6 +43,10 @@ final class ChildCommands {
 
     /** Creates a child with a priority of its own. */
     CommandOutcome dispatch(EntryTx entry, Command.DispatchWithPriority command) {
+        Refusal refusal = CommandRules.priority(command.priority());
+        if (refusal != null) {
+            return entry.refused(refusal);
+        }
         Command.DispatchJob dispatch = command.dispatch();
         return command.name().isEmpty()
                 ? dispatch(entry, dispatch, dispatch.childAt(entry.index()), command.priority())

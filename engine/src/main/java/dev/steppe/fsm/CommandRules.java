@@ -75,13 +75,11 @@ public final class CommandRules {
     }
 
     static @Nullable Refusal deregistration(Command.DeregisterJob command, ValidationContext context) {
-        Refusal refusal = command.evalPriority() == 0 ? null : priority(command.evalPriority());
-        return refusal != null ? refusal : stop(new Command.StopJob(command.job()), context);
+        return stop(new Command.StopJob(command.job()), context);
     }
 
     static @Nullable Refusal prioritized(Command.SubmitWithPriority command, ValidationContext context) {
-        Refusal refusal = priority(command.evalPriority());
-        return refusal != null ? refusal : submission(command.submission().submission(), context);
+        return submission(command.submission().submission(), context);
     }
 
     static @Nullable Refusal priority(int priority) {

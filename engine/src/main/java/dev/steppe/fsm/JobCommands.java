@@ -119,6 +119,10 @@ final class JobCommands {
 
     /** Stops or purges the job, and marks its allocations if their shutdown delays are to be skipped. */
     static CommandOutcome deregister(EntryTx entry, Command.DeregisterJob command) {
+        Refusal refusal = command.evalPriority() == 0 ? null : CommandRules.priority(command.evalPriority());
+        if (refusal != null) {
+            return entry.refused(refusal);
+        }
         JobKey key = command.job();
         if (command.noShutdownDelay() && entry.state().job(key) != null) {
             for (Allocation row : entry.state().allocationsOfJob(key)) {

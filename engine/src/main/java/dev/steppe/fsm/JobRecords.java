@@ -11,6 +11,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateTx;
 
@@ -35,6 +36,10 @@ final class JobRecords {
     /** The same; the evaluation gets its priority before any view shows it. */
     static CommandOutcome submitWithPriority(
             CommandHandlers handlers, EntryTx entry, Command.SubmitWithPriority command) {
+        Refusal refusal = CommandRules.priority(command.evalPriority());
+        if (refusal != null) {
+            return entry.refused(refusal);
+        }
         CommandOutcome outcome = submit(handlers, entry, command.submission());
         Evaluation created = outcome instanceof CommandOutcome.JobRegistered registered
                 ? entry.state().evaluation(registered.evalId())

@@ -43,6 +43,7 @@ final class CommandOptionsTest {
                 70,
                 priorityOf(new Command.SubmitWithPriority(new Command.SubmitWithSource(submission, Opaque.NONE), 70)));
         assertEquals(WEB.priority(), world.state().job(WEB.key()).spec().priority());
+        world.refuses(new Command.DeregisterJob(WEB.key(), false, 101, false), RefusalCode.PRIORITY_INVALID);
         assertEquals(60, priorityOf(new Command.DeregisterJob(WEB.key(), false, 60, false)));
         assertEquals(WEB.priority(), priorityOf(new Command.DeregisterJob(WEB.key(), true, 0, false)));
         assertNull(world.state().job(WEB.key()));

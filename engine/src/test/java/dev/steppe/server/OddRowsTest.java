@@ -197,6 +197,16 @@ final class OddRowsTest {
                 new Command.MarkAllocations(List.of(id), History.Transition.NONE, Evaluation.Trigger.ALLOC_STOP),
                 new Command.StopJob(key),
                 new Command.PurgeJob(key, 0),
+                new Command.DeregisterJob(key, false, 60, true),
+                new Command.SubmitWithPriority(
+                        new Command.SubmitWithSource(
+                                new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),
+                        60),
+                new Command.DispatchWithPriority(
+                        new Command.DispatchJob(key, new TreeMap<>(), Opaque.of("payload"), START_MS), "name", 60),
+                new Command.CancelDrain(
+                        new Command.SetEligibility(List.of("n1"), NodeRow.Eligibility.ELIGIBLE),
+                        new TreeMap<>(Map.of("a", "b"))),
                 new Command.ScaleGroup(key, "web", 2, Command.ANY_INDEX, START_MS),
                 new Command.RevertJob(key, 0, Command.ANY_INDEX, START_MS),
                 new Command.TagVersion(key, 0, "tag"),

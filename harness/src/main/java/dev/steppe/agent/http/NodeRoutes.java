@@ -22,7 +22,7 @@ import dev.steppe.state.StateContent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -222,17 +222,14 @@ final class NodeRoutes {
         List<String> nodeIds = List.of(existing(call).node().id());
         JsonNode body = call.optionalJson();
         JsonNode wanted = body.path("DrainSpec");
-        boolean isBegun = body.isMissingNode() ? call.query().flag("enable") : wanted.isObject();
+        boolean isBegun = wanted.isObject() || call.query().flag("enable");
+        SortedMap<String, String> meta = Call.texts(body, "Meta");
         if (!isBegun) {
             boolean isEligible = body.path("MarkEligible").asBoolean();
-            return propose(
-                    call,
-                    new Command.SetEligibility(nodeIds, isEligible ? Eligibility.ELIGIBLE : Eligibility.INELIGIBLE));
+            Command.SetEligibility end =
+                    new Command.SetEligibility(nodeIds, isEligible ? Eligibility.ELIGIBLE : Eligibility.INELIGIBLE);
+            return propose(call, meta.isEmpty() ? end : new Command.CancelDrain(end, meta));
         }
-        TreeMap<String, String> meta = new TreeMap<>();
-        body.path("Meta")
-                .properties()
-                .forEach(one -> meta.put(one.getKey(), one.getValue().asText()));
         long deadlineNanos = wanted.path("Deadline").asLong();
         long deadlineMs = deadlineNanos < 0
                 ? DrainSpec.AT_ONCE
