@@ -33,12 +33,14 @@ import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.ReportAllocations;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.ReportNodes;
+import dev.steppe.command.Command.RestoreSnapshot;
 import dev.steppe.command.Command.RevertJob;
 import dev.steppe.command.Command.ScaleGroup;
 import dev.steppe.command.Command.SetEligibility;
 import dev.steppe.command.Command.SetNodeStatus;
 import dev.steppe.command.Command.SetSchedulerConfig;
 import dev.steppe.command.Command.StageJob;
+import dev.steppe.command.Command.StageSnapshot;
 import dev.steppe.command.Command.StopJob;
 import dev.steppe.command.Command.SubmitJob;
 import dev.steppe.command.Command.SubmitJobs;
@@ -311,6 +313,22 @@ public final class CommandFormats {
             BeginEpoch.class,
             (command, out) -> out.var(command.originMs()).var(command.salt()),
             in -> new BeginEpoch(in.var(), in.var()));
+
+    public static final CommandFormat<StageSnapshot> STAGE_SNAPSHOT = rare(
+            29,
+            StageSnapshot.class,
+            (command, out) -> {
+                out.var(command.uploadId()).var(command.number());
+                BasicCodecs.OPAQUE.put(command.chunk(), out);
+            },
+            in -> new StageSnapshot(in.var(), in.number(), BasicCodecs.OPAQUE.take(in)));
+
+    public static final CommandFormat<RestoreSnapshot> RESTORE_SNAPSHOT = rare(
+            30,
+            RestoreSnapshot.class,
+            (command, out) ->
+                    out.var(command.uploadId()).var(command.chunkCount()).var(command.minIndex()),
+            in -> new RestoreSnapshot(in.var(), in.number(), in.var()));
 
     public static final CommandFormat<Command.WithKeyValues> WITH_KEY_VALUES = rare(
             25,

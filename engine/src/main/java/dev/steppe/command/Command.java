@@ -468,6 +468,21 @@ public sealed interface Command {
      */
     record BeginEpoch(long originMs, long salt) implements Command {}
 
+    /**
+     * Stores a chunk of a state image for {@link RestoreSnapshot}. Chunk 0 discards every other upload.
+     *
+     * @param uploadId random, and equal for all chunks of the image
+     * @param number from 0, without gaps
+     */
+    record StageSnapshot(long uploadId, int number, Opaque chunk) implements OfOperator {}
+
+    /**
+     * Replaces the whole state by the image of an upload. The outcome has the index at which the region continues.
+     *
+     * @param minIndex the region continues above this index, its own, and that of the image
+     */
+    record RestoreSnapshot(long uploadId, int chunkCount, long minIndex) implements OfOperator {}
+
     /** Creates or changes a node pool. */
     record PutNodePool(NodePool pool) implements OfOperator, Combinable {
         /** Refuses null. */

@@ -13,9 +13,11 @@ final class CommandHandlers {
     final RolloutCommands rollouts;
     final CollectionCommands collections;
     final EpochCommands epochs;
+    final SnapshotCommands snapshots;
 
     CommandHandlers(ToLongFunction<Job> specHash, HistorySink history, StateStore store) {
         epochs = new EpochCommands(store);
+        snapshots = new SnapshotCommands(store);
         jobs = new JobCommands(specHash);
         versions = new VersionCommands(jobs);
         children = new ChildCommands(jobs);

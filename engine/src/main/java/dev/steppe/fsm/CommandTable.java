@@ -140,6 +140,12 @@ public final class CommandTable {
                     .since(ApplyRule.JOBS_PASS_ADMISSION, "declare namespaces")
                     .appliedBy(Namespaces::declare),
             row(CommandFormats.RAISE_LEVEL, Role.LEADER).appliedBy(SettingCommands::level),
+            row(CommandFormats.STAGE_SNAPSHOT, Role.OPERATOR)
+                    .since(ApplyRule.RESTORES_SNAPSHOTS, "restore a snapshot")
+                    .appliedBy(SnapshotCommands::stage),
+            row(CommandFormats.RESTORE_SNAPSHOT, Role.OPERATOR)
+                    .since(ApplyRule.RESTORES_SNAPSHOTS, "restore a snapshot")
+                    .appliedWith((handlers, entry, command) -> handlers.snapshots.restore(entry, command)),
             row(CommandFormats.BEGIN_EPOCH, Role.LEADER)
                     .since(ApplyRule.KEEPS_TIMELINE, "keep times")
                     .appliedWith((handlers, entry, command) -> handlers.epochs.begin(entry, command)),

@@ -7,6 +7,8 @@ import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSource;
@@ -27,6 +29,7 @@ import org.agrona.DirectBuffer;
  */
 public final class EngineFsm implements StateMachine<CommandOutcome> {
     private final CommandCodec codec = new CommandCodec();
+    private final EntryPosition shifted = new EntryPosition();
     private final StateStore store;
     private final CommandHandlers handlers;
     private final HistorySink history;
@@ -69,11 +72,22 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         }
     }
 
-    /** Applies one command and returns its outcome. */
+    /** Applies one command and returns its outcome; both see the entry with the {@link LogShift} of the state. */
     public CommandOutcome apply(EntryPosition at, Command command) {
-        EntryTx entry = new EntryTx(store.tx(), at, codec::specHash);
+        LogShift shift = store.tx().shift();
+        shifted.at(at.index() + shift.index(), at.term() + shift.term(), at.logTimeMs() + shift.logTimeMs());
+        EntryTx entry = new EntryTx(store.tx(), shifted, codec::specHash);
+        if (shift.fenceEndMs() != 0 && !(command instanceof Command.RaiseLevel)) {
+            // The epoch is the first command that the leader derives from the restored state.
+            if (!(command instanceof Command.BeginEpoch) && entry.nowMs() < shift.fenceEndMs()) {
+                return entry.refused(RefusalCode.STATE_JUST_RESTORED);
+            }
+            store.putShift(shift.unfenced());
+        }
         CommandOutcome outcome = CommandTable.of(command).apply(handlers, entry, command);
-        store.recordTime(at.index(), at.logTimeMs());
+        if (store.tx().shift().fenceEndMs() == 0) { // A restored timeline has no epoch of this log yet.
+            store.recordTime(entry.index(), entry.nowMs());
+        }
         return outcome;
     }
 
@@ -84,7 +98,8 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
 
     @Override
     public void applied(long index, long logTimeMs) {
-        published.accept(store.commit(index, logTimeMs));
+        LogShift shift = store.tx().shift();
+        published.accept(store.commit(index + shift.index(), logTimeMs + shift.logTimeMs()));
     }
 
     @Override

@@ -58,6 +58,7 @@ public final class LeaderAgent implements WakeableAgent {
     private volatile boolean hasLed;
     private boolean ended;
     private int leaderId = -1;
+    private long term;
     private StateView seen;
     /** All requests posted until this log time have been handled. */
     private long handledUntilMs;
@@ -155,12 +156,13 @@ public final class LeaderAgent implements WakeableAgent {
         return leaderTasks;
     }
 
-    void lead(long term) {
+    void lead(long newTerm) {
         if (ended) {
             return;
         }
         onAllViews();
         leading = true;
+        term = newTerm;
         leaderId = raft.status().memberId();
         levelUpgrade.lead(seen.level(), raft.logTimeMs());
         if (epochs != null) {
@@ -217,7 +219,7 @@ public final class LeaderAgent implements WakeableAgent {
         } else if (ask instanceof GatewayMessage.ChangeMembers change) {
             group.change(change, answered);
         } else if (ask instanceof GatewayMessage.DeleteEvaluations delete) {
-            handler.delete(delete, raft.status().term(), published.get(), answered);
+            handler.delete(delete, term, published.get(), answered);
         } else if (ask instanceof GatewayMessage.DescribeMembers) {
             answered.accept(group.members(requestId));
         } else if (ask instanceof GatewayMessage.Collect) {

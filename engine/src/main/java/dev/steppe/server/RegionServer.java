@@ -155,7 +155,7 @@ public final class RegionServer implements AutoCloseable {
         Archive archive = parts.archive();
         return archive == null
                 ? Optional.empty()
-                : archive.find(id, parts.raft().logTimeMs());
+                : archive.find(id, parts.raft().logTimeMs() + view().shift().logTimeMs());
     }
 
     /**

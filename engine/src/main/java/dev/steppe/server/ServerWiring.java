@@ -27,6 +27,7 @@ import dev.steppe.leader.RequestValidator;
 import dev.steppe.leader.ViewSink;
 import dev.steppe.leader.WatcherAgent;
 import dev.steppe.model.retention.HistoryLimits;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.api.RoleListener;
@@ -74,10 +75,11 @@ final class ServerWiring {
     private final ServerWorld world;
     private final WakeupSignal leaderSignal = new WakeupSignal();
     private final Mailbox<LeaderMessage.Internal> leaderInbox = new Mailbox<>(MAILS_MAX, leaderSignal);
-    private final Roles roles = new Roles();
+    private final Roles roles;
 
     private ServerWiring(ServerConfig config, ServerWorld world) {
         this.config = config;
+        roles = new Roles(config.raft().memberId());
         this.world = world.with(new GuardedWatch(world.watch()));
     }
 
@@ -89,7 +91,8 @@ final class ServerWiring {
         Published<StateView> published = new Published<>(StateStore.ofEmptyLog().view());
         ViewSink views = new ViewSink(published, VIEWS_MAX, leaderSignal, this::onView);
         Archive archive = archive();
-        EngineFsm fsm = EngineFsm.ofLog(views, archive == null ? HistorySink.NONE : archive.recorder());
+        EngineFsm fsm =
+                EngineFsm.ofLog(views.andThen(roles::onView), archive == null ? HistorySink.NONE : archive.recorder());
         RaftNode<CommandOutcome> raft = open(fsm, archive);
         try {
             if (archive != null) {
@@ -148,8 +151,9 @@ final class ServerWiring {
     }
 
     private ServerParts wire(
-            RaftNode<CommandOutcome> raft, Published<StateView> published, ViewSink views, @Nullable Archive archive)
+            RaftNode<CommandOutcome> node, Published<StateView> published, ViewSink views, @Nullable Archive archive)
             throws OperatingFault {
+        ShiftedLog raft = new ShiftedLog(node, published);
         Proposals proposals = new Proposals(raft, leaderInbox, LEADER_PROPOSALS_MAX);
         RolloutWatcherProvider provider = WatcherProviders.choose(WatcherProviders.installed(), config.watcherName());
         FederationState state =
@@ -201,11 +205,11 @@ final class ServerWiring {
         federation.connect(forward, watching);
         leader.connect(new RegionMembers(config, world.clock(), raft, forward, world.network() == null));
         roles.connect(leader, applier);
-        List<Agent> agents = agents(raft, leader, applier, planners, watching);
+        List<Agent> agents = agents(node, leader, applier, planners, watching);
         if (archive != null && config.work().layout() != ThreadLayout.INVOKED) {
             agents.add(archive.agent()); // Without threads, the apply agent also writes the archive.
         }
-        return new ServerParts(raft, published, leader, federation, pendingRegistrations, forward, archive, agents);
+        return new ServerParts(node, published, leader, federation, pendingRegistrations, forward, archive, agents);
     }
 
     /** New scorers of the embedder, for planners that belong together. */
@@ -299,22 +303,43 @@ final class ServerWiring {
 
     /** Forwards changes of role from the apply agent to the agents that act on them. */
     private static final class Roles implements RoleListener {
+        private final int memberId;
         private @Nullable LeaderAgent leader;
         private @Nullable ApplierAgent applier;
+        private LogShift shift = LogShift.NONE;
+        /** Raft's term if this server leads; 0 otherwise. */
+        private long ledTerm;
+
+        private Roles(int memberId) {
+            this.memberId = memberId;
+        }
 
         void connect(LeaderAgent newLeader, ApplierAgent newApplier) {
             leader = newLeader;
             applier = newApplier;
         }
 
+        /** A restore begins a term for the leader's tasks, which then know nothing of the state before it. */
+        void onView(StateView view) {
+            boolean isRestored = view.shift().term() != shift.term();
+            shift = view.shift();
+            long term = ledTerm;
+            if (isRestored && term != 0) {
+                onFollower(term, memberId);
+                onLeader(term);
+            }
+        }
+
         @Override
         public void onLeader(long term) {
-            changeRole(term, new LeaderMessage.Lead(term));
+            ledTerm = term;
+            changeRole(term + shift.term(), new LeaderMessage.Lead(term + shift.term()));
         }
 
         @Override
         public void onFollower(long term, int leaderId) {
-            changeRole(term, new LeaderMessage.Follow(leaderId));
+            ledTerm = 0;
+            changeRole(term + shift.term(), new LeaderMessage.Follow(leaderId));
         }
 
         private void changeRole(long term, LeaderMessage.Internal change) {

@@ -8,7 +8,8 @@ import java.util.List;
  *
  * <pre>
  *  image   HEAD, CONFIG?, PAST?, POOL*, VOLUME*, CLASS*, NODE*,
- *          (JOB, VERSION*, STAGED?)*, ALLOCATION*, EVALUATION*, DEPLOYMENT*, KEY_VALUE*, EPOCH*, MARKS*, END
+ *          (JOB, VERSION*, STAGED?)*, ALLOCATION*, EVALUATION*, DEPLOYMENT*, KEY_VALUE*, EPOCH*, MARKS*,
+ *          SHIFT?, END
  *  record  u8 kind, i32 length of the values, then the values in the encoding of {@code codec}
  * </pre>
  */
@@ -41,6 +42,8 @@ enum RecordKind {
     EPOCH(15),
     /** A run of marks of the timeline; from format 4 on. */
     MARKS(16),
+    /** Only in a state that was restored from an operator's snapshot; from format 4 on. */
+    SHIFT(17),
     END(13);
 
     /**
@@ -73,7 +76,7 @@ enum RecordKind {
     static final int MAX_BYTES = 64 << 20;
 
     /** Number of codes, from 0. */
-    static final int CODES = 17;
+    static final int CODES = 18;
 
     private static final List<RecordKind> IN_ORDER = List.of(values());
 
@@ -102,7 +105,7 @@ enum RecordKind {
      */
     boolean isPromised(int version) {
         return switch (this) {
-            case HEAD, VERSION, STAGED, END -> false;
+            case HEAD, VERSION, STAGED, SHIFT, END -> false;
             case KEY_VALUE -> version > FORMAT_WITHOUT_KEY_VALUES;
             case EPOCH, MARKS -> version > FORMAT_WITHOUT_TIMELINE;
             default -> true;

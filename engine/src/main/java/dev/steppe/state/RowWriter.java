@@ -22,6 +22,7 @@ import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.time.Epoch;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.table.NodeClass;
@@ -185,6 +186,12 @@ final class RowWriter {
 
     void keyValue(KeyValue row) {
         write(RecordKind.KEY_VALUE, ConfigCodecs.KEY_VALUE, row);
+    }
+
+    void shift(LogShift row) {
+        begin();
+        out.var(row.index()).var(row.term()).var(row.logTimeMs()).var(row.fenceEndMs());
+        end(RecordKind.SHIFT);
     }
 
     void end() {

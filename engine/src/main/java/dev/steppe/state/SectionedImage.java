@@ -10,8 +10,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * snapshot agent.
  */
 public final class SectionedImage implements SnapshotImage {
-    /** The byte between the two sections; no record starts with it. */
-    static final int HISTORY_FOLLOWS = RecordKind.CODES;
+    /** The byte between the two sections, after the last record of the state. */
+    static final int HISTORY_FOLLOWS = 15;
 
     private final StateImage state;
     private final SnapshotImage history;

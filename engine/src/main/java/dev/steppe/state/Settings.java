@@ -4,6 +4,7 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.retention.Past;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.table.CanonicalHash;
 import java.util.SortedMap;
@@ -11,14 +12,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Region-wide rows: scheduler configuration, node pools, volumes, level and {@link Past}. Immutable once its batch has
- * ended: the transaction makes a copy before it writes again.
+ * Region-wide rows: scheduler configuration, node pools, volumes, level, {@link Past} and {@link LogShift}. Immutable
+ * once its batch has ended: the transaction makes a copy before it writes again.
  */
 final class Settings {
     private final SortedMap<String, NodePool> pools;
     private final SortedMap<VolumeKey, Volume> volumes;
     private @Nullable SchedulerConfig config;
     private Past past = Past.NONE;
+    private LogShift shift = LogShift.NONE;
     private int level;
     private long hashSum;
 
@@ -42,6 +44,7 @@ final class Settings {
         volumes = new TreeMap<>(from.volumes);
         config = from.config;
         past = from.past;
+        shift = from.shift;
         level = from.level;
         hashSum = from.hashSum;
     }
@@ -76,6 +79,15 @@ final class Settings {
 
     Past past() {
         return past;
+    }
+
+    LogShift shift() {
+        return shift;
+    }
+
+    void put(LogShift newShift) {
+        hashSum += hashOf(newShift) - hashOf(shift);
+        shift = newShift;
     }
 
     int level() {
@@ -128,6 +140,18 @@ final class Settings {
     /** 0 at level 0, so that the hash of such a state is the one that it had before levels existed. */
     static long hashOfLevel(int level) {
         return level == 0 ? 0 : new CanonicalHash("level").number(level).value();
+    }
+
+    /** 0 in a state that was never restored. */
+    static long hashOf(LogShift row) {
+        return row.equals(LogShift.NONE)
+                ? 0
+                : new CanonicalHash("shift")
+                        .number(row.index())
+                        .number(row.term())
+                        .number(row.logTimeMs())
+                        .number(row.fenceEndMs())
+                        .value();
     }
 
     /** 0 if the row is empty. */

@@ -8,6 +8,7 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSink;
@@ -87,6 +88,7 @@ public final class StateImage implements SnapshotImage {
             case EVALUATION -> content.evaluationCount();
             case DEPLOYMENT -> content.deploymentCount();
             case KEY_VALUE -> keyValues.size();
+            case SHIFT -> view.shift().equals(LogShift.NONE) ? 0 : 1;
             case EPOCH -> view.timeline().epochs().size();
             case MARKS -> TimelineRecords.runCount(view.timeline());
         };
@@ -108,6 +110,7 @@ public final class StateImage implements SnapshotImage {
             case KEY_VALUE -> piece.keyValue(keyValues.get(ordinal));
             case EPOCH -> piece.epoch(view.timeline().epochs().get(ordinal));
             case MARKS -> piece.marks(view.timeline(), ordinal);
+            case SHIFT -> piece.shift(view.shift());
             case END -> piece.end();
             case VERSION, STAGED -> throw Invariant.broken("written with its job", kind.name());
         }
@@ -126,7 +129,7 @@ public final class StateImage implements SnapshotImage {
 
     /** The oldest format that can hold the state. */
     private int version() {
-        if (view.timeline().current() != null) {
+        if (view.timeline().current() != null || !view.shift().equals(LogShift.NONE)) {
             return RecordKind.FORMAT_VERSION;
         }
         if (view.keyValuesIndex() != 0 || isAnyCovered()) {

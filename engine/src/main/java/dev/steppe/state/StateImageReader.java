@@ -9,6 +9,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.raft.api.machine.SnapshotSource;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -138,6 +139,10 @@ public final class StateImageReader {
             case KEY_VALUE -> loader.putKeyValue(ConfigCodecs.KEY_VALUE.take(values));
             case EPOCH -> timeline.takeEpoch(values);
             case MARKS -> timeline.takeRun(values);
+            case SHIFT -> {
+                promised[RecordKind.SHIFT.code] = 1;
+                loader.putShift(new LogShift(values.var(), values.var(), values.var(), values.var()));
+            }
             case END -> promised[RecordKind.END.code] = 1;
         }
     }

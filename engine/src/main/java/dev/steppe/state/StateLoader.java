@@ -11,6 +11,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.table.JobSlot;
@@ -37,6 +38,7 @@ public final class StateLoader {
             loader.putConfig(config);
         }
         loader.putPast(from.past());
+        loader.putShift(view.shift());
         from.pools().forEach(loader::putPool);
         from.volumes().forEach(loader::putVolume);
         for (int i = 0; i < from.nodeClassCount(); i++) {
@@ -56,6 +58,11 @@ public final class StateLoader {
         loader.putKeyValuesIndex(view.keyValuesIndex());
         loader.putTimeline(view.timeline());
         return loader;
+    }
+
+    /** The level of the loaded state. */
+    public int level() {
+        return tx.level();
     }
 
     void putLevel(int level) {
@@ -80,6 +87,10 @@ public final class StateLoader {
     /** Log times of old entries and the highest removed allocation id; not called if empty. */
     void putPast(Past past) {
         tx.putPast(past);
+    }
+
+    void putShift(LogShift shift) {
+        tx.writableSettings().put(shift);
     }
 
     void putPool(NodePool pool) {

@@ -13,6 +13,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.page.NameIndex;
 import dev.steppe.state.page.OrdinalRun;
@@ -58,6 +59,11 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     @Override
     public final boolean follows(ApplyRule rule) {
         return rule.holdsAt(settings().level());
+    }
+
+    /** By how much indexes, terms and log times of this state are ahead of those of Raft. */
+    public final LogShift shift() {
+        return settings().shift();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.steppe.state;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.time.Epoch;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.model.time.Timeline;
 
 /**
@@ -45,6 +46,11 @@ public final class StateStore {
     /** Records the time of an entry that was applied. Costs O(rows) once an hour. */
     public void recordTime(long index, long logTimeMs) {
         timeline = TimelineRecorder.withEntry(timeline, tx, index, logTimeMs);
+    }
+
+    /** Later entries are applied with {@code shift}. */
+    public void putShift(LogShift shift) {
+        tx.writableSettings().put(shift);
     }
 
     /** Begins an epoch with the entry that is being applied. */

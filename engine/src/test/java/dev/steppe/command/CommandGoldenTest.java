@@ -261,6 +261,8 @@ final class CommandGoldenTest {
                 new Command.PauseDeployment(9, true),
                 new Command.SetSchedulerConfig(SchedulerConfig.DEFAULT),
                 new Command.RaiseLevel(1),
+                new Command.StageSnapshot(-7, 2, Opaque.of("rows")),
+                new Command.RestoreSnapshot(-7, 3, 5_000_000_000L),
                 new Command.BeginEpoch(1_798_000_000_000L, -7),
                 new Command.DeregisterJob(SHOP, true, 70, true),
                 new Command.DispatchWithPriority(

@@ -32,6 +32,7 @@ import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.time.Epoch;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
 import java.io.ByteArrayOutputStream;
@@ -115,7 +116,7 @@ final class StateImageTest {
     @Test
     void knowsEveryKindOfRecord() throws OperatingFault {
         Set<RecordKind> kinds = new TreeSet<>();
-        for (StateView view : List.of(everything(), keyValues(), timed())) {
+        for (StateView view : List.of(everything(), keyValues(), timed(), shifted())) {
             byte[] bytes = ImageBytes.of(new StateImage(view));
             for (int offset : recordOffsets(bytes)) {
                 kinds.add(RecordKind.of(bytes[offset]));
@@ -364,6 +365,23 @@ final class StateImageTest {
     }
 
     /** Two values; a third one was deleted by the last write. */
+    @Test
+    void keepsTheFormOfAShift() throws OperatingFault {
+        byte[] bytes = ImageBytes.of(new StateImage(shifted()));
+        StateStore other = new StateStore();
+        restore(other, bytes, 4_096);
+
+        assertTrue(HexFormat.of().formatHex(bytes).endsWith("1104000000020406080d00000000"));
+        assertEquals(new LogShift(1, 2, 3, 4), other.view().shift());
+        assertEquals(shifted().stateHash(), other.view().stateHash());
+    }
+
+    private static StateView shifted() {
+        StateStore store = new StateStore();
+        store.putShift(new LogShift(1, 2, 3, 4));
+        return store.commit(5, 600);
+    }
+
     private static StateView timed() {
         StateStore store = new StateStore();
         store.tx().putLevel(2);

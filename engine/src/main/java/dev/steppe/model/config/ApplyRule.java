@@ -149,6 +149,9 @@ public enum ApplyRule {
      */
     KEEPS_TIMELINE(2),
 
+    /** An operator may replace the state by a snapshot. Before, the commands for that are refused. */
+    RESTORES_SNAPSHOTS(2),
+
     /**
      * Requests may set the priority of their evaluation or of a dispatched job, skip shutdown delays, and annotate the
      * end of a drain. Before, the commands for these are refused.

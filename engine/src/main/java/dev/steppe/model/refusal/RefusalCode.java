@@ -44,6 +44,11 @@ public enum RefusalCode {
     TERM_OVER(Category.STALE_TERM, "{action} in term {term}, written in term {current}"),
     ENTRY_TOO_LARGE(Category.WRONG_STATE, "{count} {rows} in one entry, at most {limit}; {remedy}"),
 
+    // Snapshots
+    SNAPSHOT_UPLOAD_REPLACED(Category.WRONG_STATE, "another restore has begun meanwhile; this one has changed nothing"),
+    SNAPSHOT_UNREADABLE(Category.INVALID_REQUEST, "the state in the snapshot cannot be read: {reason}"),
+    STATE_JUST_RESTORED(Category.STALE_TERM, "the region was restored from a snapshot meanwhile; try again"),
+
     // Jobs
     JOB_INVALID(Category.INVALID_JOB, "{violation}"),
     JOBS_REJECTED(Category.WRONG_STATE, "the region takes no jobs; set RejectJobRegistration to false to let it"),
