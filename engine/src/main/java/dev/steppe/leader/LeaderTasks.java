@@ -32,6 +32,7 @@ public final class LeaderTasks {
     private final GarbageCollector garbageCollector;
     private final List<PlannerAgent> planners;
     private final Consumer<Command> proposer = this::propose;
+    private final Consumer<Command> launcher = this::launch;
     private final PlannerLeases leases = new PlannerLeases();
     private final List<Conclusion> conclusions = new ArrayList<>();
     private final List<Command.CreateEvaluations.Asked> followUps = new ArrayList<>();
@@ -198,7 +199,7 @@ public final class LeaderTasks {
         if (heartbeats != null) {
             heartbeats.onCycle(nowMs);
         }
-        periodic.doWork(proposer);
+        periodic.doWork(launcher);
         if (nowMs >= garbageCollector.nextDeadlineMs()) {
             garbageCollector.onTime(nowMs, proposer);
         }
@@ -318,6 +319,13 @@ public final class LeaderTasks {
             to++;
         }
         return to;
+    }
+
+    private void launch(Command command) {
+        if (view != null && command instanceof Command.LaunchPeriodic launch) {
+            PeriodicJobs.logIfRefused(view, launch.parent());
+        }
+        propose(command);
     }
 
     private void propose(Command command) {

@@ -1,7 +1,11 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
+import dev.steppe.fsm.Admission;
+import dev.steppe.fsm.Namespaces;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.state.StateView;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -39,6 +43,15 @@ public final class PeriodicJobs {
     void doWork(Consumer<Command> proposals) {
         dispatcher.onTime(wallClock.time(), proposals);
         logSkipped();
+    }
+
+    /** Nobody waits for the outcome of a launch, so only the log can say why apply will refuse it. */
+    static void logIfRefused(StateView view, JobKey key) {
+        JobVersion parent = Namespaces.areDeclared(view) ? view.job(key) : null;
+        Refusal refusal = parent == null ? null : Admission.checkNamespace(view, parent.spec());
+        if (refusal != null) {
+            LOG.log(System.Logger.Level.WARNING, "periodic job " + key + " is not launched: " + refusal.message());
+        }
     }
 
     /** Logs each skipped job once. */

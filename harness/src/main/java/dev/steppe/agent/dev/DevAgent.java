@@ -57,7 +57,9 @@ public final class DevAgent implements AutoCloseable {
                 options.regions(), 1, options.directory(), ServerDefaults.work(ServerDefaults.planners()));
         ViewRelay views = new ViewRelay();
         DevAgent agent = new DevAgent(
-                Federation.start(config, world.with(new TaskVariables(keys(options))), views::onView), world);
+                Federation.start(
+                        config, world.with(new TaskVariables(keys(options))).withDeclaredNamespaces(), views::onView),
+                world);
         try {
             agent.open(options, views);
             return agent;

@@ -36,8 +36,6 @@ final class ApiRoutes {
             EventStreams ofRegion = new EventStreams(regions.named(name), executor);
             ofRegion.start();
             streams.put(name, ofRegion);
-            JobRecords records = new JobRecords(regions.named(name));
-            executor.execute(() -> regions.named(name).feed().follow(records::onView));
         }
         List<Route> routes = new ArrayList<>();
         routes.addAll(JobReads.routes());

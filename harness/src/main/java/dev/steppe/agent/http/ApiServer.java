@@ -86,7 +86,6 @@ public final class ApiServer implements AutoCloseable {
         regions = new Regions(followed, forwarder, tls != null);
         for (Region region : followed) {
             if (region.access().isServer()) {
-                repeat(new ServerCleanup(region)::check, ServerCleanup.PERIOD_SECONDS);
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
             }
         }

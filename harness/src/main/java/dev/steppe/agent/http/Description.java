@@ -1,13 +1,13 @@
 package dev.steppe.agent.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.model.job.Opaque;
-import dev.steppe.model.keyvalue.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,22 +18,12 @@ record Description(JsonNode json) {
     private static final int BAD_REQUEST = 400;
     private static final int NAME_MAX_CHARS = 128;
     private static final int TEXT_MAX_CHARS = 256;
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
-    /** What is stored under a key; an empty object if nothing is. */
-    static ObjectNode stored(@Nullable KeyValue row) {
-        if (row == null) {
-            return JsonNodeFactory.instance.objectNode();
-        }
-        try {
-            return (ObjectNode) MAPPER.readTree(row.value().text());
-        } catch (JsonProcessingException | ClassCastException unreadable) {
-            throw new IllegalStateException("the value of " + row.key() + " is no JSON object", unreadable);
-        }
-    }
-
-    static Opaque storable(ObjectNode json) {
-        return Opaque.of(Answers.jsonBytes(json, false));
+    /** Texts by name as the API shows them: null if there are none. */
+    static @Nullable ObjectNode objectOf(SortedMap<String, String> texts) {
+        ObjectNode object = JsonNodeFactory.instance.objectNode();
+        texts.forEach(object::put);
+        return texts.isEmpty() ? null : object;
     }
 
     static RequestRefused refusal(String sentence) {
@@ -84,40 +74,40 @@ record Description(JsonNode json) {
         return text;
     }
 
-    /** Texts by name; null if there are none. */
-    @Nullable
-    ObjectNode textMap(String member) {
-        JsonNode value = json.path(member);
-        if (value.isNull() || (value.isEmpty() && !value.isValueNode())) {
-            return null;
+    /** Texts by name. */
+    SortedMap<String, String> textMap(String field) {
+        JsonNode value = json.path(field);
+        if (!value.isObject() && !isAbsent(value)) {
+            throw refusal(field + " must be an object");
         }
-        if (!value.isObject()) {
-            throw refusal(member + " must be an object");
-        }
-        value.properties().forEach(one -> {
-            if (!one.getValue().isTextual()) {
-                throw refusal(member + "." + one.getKey() + " must be a text");
+        SortedMap<String, String> texts = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> entry : value.properties()) {
+            if (!entry.getValue().isTextual()) {
+                throw refusal(field + "." + entry.getKey() + " must be a text");
             }
-        });
-        return (ObjectNode) value;
+            texts.put(entry.getKey(), entry.getValue().textValue());
+        }
+        return texts;
     }
 
-    /** A list of texts; null if there are none. */
-    @Nullable
-    ArrayNode texts(String member) {
-        JsonNode value = json.path(member);
-        if (value.isNull() || (value.isEmpty() && !value.isValueNode())) {
-            return null;
+    /** A list of texts. */
+    List<String> texts(String field) {
+        JsonNode value = json.path(field);
+        if (!value.isArray() && !isAbsent(value)) {
+            throw refusal(field + " must be a list");
         }
-        if (!value.isArray()) {
-            throw refusal(member + " must be a list");
-        }
-        value.forEach(one -> {
-            if (!one.isTextual()) {
-                throw refusal(member + " must be a list of texts");
+        List<String> texts = new ArrayList<>();
+        for (JsonNode element : value) {
+            if (!element.isTextual()) {
+                throw refusal(field + " must be a list of texts");
             }
-        });
-        return (ArrayNode) value;
+            texts.add(element.textValue());
+        }
+        return texts;
+    }
+
+    private static boolean isAbsent(JsonNode value) {
+        return value.isNull() || (value.isEmpty() && !value.isValueNode());
     }
 
     /** Refuses a member that says something and has no effect here. */

@@ -11,11 +11,13 @@ import dev.steppe.agent.http.Region.Done;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.JobReading;
 import dev.steppe.agent.json.JobRequest;
-import dev.steppe.agent.json.JobSource;
 import dev.steppe.agent.json.StoredSpelling;
 import dev.steppe.api.DryRun;
 import dev.steppe.command.Command;
+import dev.steppe.fsm.Admission;
+import dev.steppe.fsm.SubmissionPreview;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.JobSource;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -41,7 +43,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -258,23 +259,31 @@ final class JobWrites {
     private CompletionStage<Written> submit(Submitted submitted) {
         Region region = submitted.region();
         Job job = submitted.job();
-        new Namespaces(region.feed().state()).admit(job);
+        region.checkUndeclared(view -> Admission.checkNamespace(view, job));
         EnforcedIndex.check(region, job, submitted.checkIndex());
         return register(
                 region,
                 job,
-                requestId -> submitted.checkIndexes().isEmpty()
-                        ? new GatewayMessage.Submit(requestId, job, submitted.checkIndex(), wallClock.getAsLong())
+                (requestId, source) -> submitted.checkIndexes().isEmpty()
+                        ? new GatewayMessage.Submit(
+                                requestId, job, submitted.checkIndex(), wallClock.getAsLong(), source)
                         : new GatewayMessage.SubmitRollout(
-                                requestId, job, submitted.checkIndexes(), false, wallClock.getAsLong()),
-                submitted.source());
+                                requestId, job, submitted.checkIndexes(), false, wallClock.getAsLong(), source),
+                submitted.source() == null
+                        ? Opaque.NONE
+                        : JobSource.TABLE.values().encode(submitted.source()));
     }
 
-    /** Submits {@code job} by {@code ask}, and answers once its evaluation is known. */
-    static CompletionStage<Written> register(
-            Region region, Job job, LongFunction<GatewayMessage.Ask> ask, @Nullable JobSource source) {
+    /** Builds the request that submits a job. */
+    interface SubmitRequest {
+        GatewayMessage.Ask of(long requestId, Opaque source);
+    }
+
+    /** Submits {@code job} with its encoded source, which may be empty, and answers once its evaluation is known. */
+    static CompletionStage<Written> register(Region region, Job job, SubmitRequest request, Opaque source) {
         StateView before = region.access().view();
-        return region.ask(ask)
+        Opaque carried = region.commitsTogether() && SubmissionRoutes.isKeepable(source) ? source : Opaque.NONE;
+        return region.ask(requestId -> request.of(requestId, carried))
                 .thenCompose(done -> region.feed()
                         .reached(region.access().view().index())
                         .thenApply(state -> new Done(done.index(), done.version(), state)))
@@ -356,7 +365,11 @@ final class JobWrites {
         JsonNode options = call.options();
         Job whole = preserved(submitted.job(), preservation(options), state);
         Job job = whole;
-        new Namespaces(state).admit(job);
+        region.checkUndeclared(view -> Admission.checkNamespace(view, whole));
+        Refusal refusal = SubmissionPreview.check(state.view(), job);
+        if (refusal != null) {
+            throw region.refused(refusal, Operation.OTHER);
+        }
         DryRun run = region.access().explain(job);
         if (!run.refusal().isEmpty()) {
             throw new RequestRefused(ERROR, run.refusal());

@@ -1,17 +1,15 @@
 package dev.steppe.agent.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.state.StateContent;
-import java.util.ArrayList;
+import dev.steppe.fsm.Namespaces;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.Namespace;
+import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -55,16 +53,45 @@ final class NamespaceRoutes {
                 state,
                 () -> Listing.<ObjectNode>of(
                                 "Namespace", row -> row.path("Name").asText(), row -> row)
-                        .write(new Namespaces(state).all(call.query().text("prefix")).stream(), call.query()),
+                        .write(
+                                Namespaces.names(state.view()).stream()
+                                        .filter(name ->
+                                                name.startsWith(call.query().text("prefix")))
+                                        .map(name -> write(name, state.view())),
+                                call.query()),
                 Table.KEY_VALUES,
                 Table.JOBS);
     }
 
     private static Found show(Call call, RegionState state) {
-        ObjectNode found = new Namespaces(state).find(call.path("name"));
-        return found == null
-                ? Found.nothing(state, Table.KEY_VALUES, NO_NAMESPACE)
-                : Found.of(state, () -> found, Table.KEY_VALUES);
+        String name = call.path("name");
+        return Namespaces.exists(state.view(), name)
+                ? Found.of(state, () -> write(name, state.view()), Table.KEY_VALUES)
+                : Found.nothing(state, Table.KEY_VALUES, NO_NAMESPACE);
+    }
+
+    private static ObjectNode write(String name, StateView view) {
+        KeyValueTable.Row<String, Namespace> row = Namespace.TABLE.get(view, name);
+        Namespace namespace = row == null ? Namespace.UNRESTRICTED : row.value();
+        boolean isBuiltIn = row == null && name.equals(Namespace.DEFAULT);
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        node.put("Name", name).put("Description", isBuiltIn ? "Default shared namespace" : namespace.description());
+        ObjectNode capabilities = JsonNodeFactory.instance.objectNode();
+        write(namespace.drivers(), "TaskDrivers", capabilities);
+        write(namespace.networkModes(), "NetworkModes", capabilities);
+        node.put("Quota", "").set("Capabilities", capabilities.isEmpty() ? null : capabilities);
+        node.set("Meta", Description.objectOf(namespace.meta()));
+        node.put("CreateIndex", row == null ? 1 : row.createIndex());
+        return node.put("ModifyIndex", row == null ? 1 : row.modifyIndex());
+    }
+
+    private static void write(Namespace.AllowList list, String kind, ObjectNode capabilities) {
+        list.enabled()
+                .forEach(
+                        name -> capabilities.withArrayProperty("Enabled" + kind).add(name));
+        list.disabled()
+                .forEach(name ->
+                        capabilities.withArrayProperty("Disabled" + kind).add(name));
     }
 
     private static CompletionStage<Written> put(Call call) {
@@ -77,79 +104,24 @@ final class NamespaceRoutes {
         for (String member : List.of("NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration")) {
             wanted.refuseIfSet(member, "Steppe's namespaces have no such rules; leave it out");
         }
-        ObjectNode stored = JsonNodeFactory.instance.objectNode();
-        stored.put("Description", wanted.remark("Description"));
-        ObjectNode capabilities = capabilities(wanted);
-        if (!capabilities.isEmpty()) {
-            stored.set("Capabilities", capabilities);
-        }
-        ObjectNode meta = wanted.textMap("Meta");
-        if (meta != null) {
-            stored.set("Meta", meta);
-        }
-        Write write = Write.put(Namespaces.keyOf(name), Description.storable(stored), Command.ANY_INDEX);
-        return call.region().write(write).thenApply(attempt -> new Written(attempt.index(), null));
-    }
-
-    private static ObjectNode capabilities(Description wanted) {
-        ObjectNode capabilities = JsonNodeFactory.instance.objectNode();
-        JsonNode given = wanted.json().path("Capabilities");
-        if (given.isNull() || given.isMissingNode()) {
-            return capabilities;
-        }
-        if (!given.isObject()) {
-            throw Description.refusal("Capabilities must be an object");
-        }
-        for (String member : CAPABILITIES) {
-            ArrayNode texts = new Description(given).texts(member);
-            if (texts != null) {
-                capabilities.set(member, texts);
-            }
-        }
-        return capabilities;
-    }
-
-    private static CompletionStage<Written> delete(Call call) {
-        String name = call.path("name");
-        RegionState state = call.region().feed().state();
-        if (name.equals(Namespaces.DEFAULT)) {
-            throw new RequestRefused(ERROR, "namespace \"default\" always exists and cannot be deleted");
-        }
-        List<String> uses = new ArrayList<>();
-        String place = " in regions: [" + call.region().name() + "]";
-        if (new Namespaces(state).hasLiveJob(name)) {
-            uses.add("namespace \"" + name + "\" has non-terminal jobs" + place);
-        }
-        if (hasLiveAllocation(state, name)) {
-            uses.add("namespace \"" + name + "\" has non-terminal allocations" + place);
-        }
-        if (state.view().volumes().stream()
-                .anyMatch(volume -> volume.namespace().equals(name))) {
-            uses.add("namespace \"" + name + "\" has volumes" + place);
-        }
-        if (!state.view().keyValues("variable/" + name + "/", "", 1).isEmpty()) {
-            uses.add("namespace \"" + name + "\" has variables" + place);
-        }
-        if (!uses.isEmpty()) {
-            throw RequestRefused.of(ERROR, uses);
-        }
-        if (state.view().keyValue(Namespaces.keyOf(name)) == null) {
-            throw new RequestRefused(ERROR, NO_NAMESPACE);
-        }
+        Description capabilities = new Description(wanted.json().path("Capabilities"));
+        Namespace namespace = new Namespace(
+                wanted.remark("Description"),
+                allowList(capabilities, "TaskDrivers"),
+                allowList(capabilities, "NetworkModes"),
+                wanted.textMap("Meta"));
         return call.region()
-                .write(Write.delete(Namespaces.keyOf(name), Command.ANY_INDEX))
+                .write(Namespace.TABLE.put(name, namespace, Command.ANY_INDEX))
                 .thenApply(attempt -> new Written(attempt.index(), null));
     }
 
-    private static boolean hasLiveAllocation(RegionState state, String namespace) {
-        StateContent content = state.view().content();
-        for (int at = content.jobFrom(0); at != StateContent.NONE; at = content.jobFrom(at + 1)) {
-            JobKey key = content.jobKeyAt(at);
-            if (key.namespace().equals(namespace)
-                    && !state.view().allocationsOfJob(key).stream().allMatch(Allocation::isTerminal)) {
-                return true;
-            }
-        }
-        return false;
+    private static Namespace.AllowList allowList(Description capabilities, String kind) {
+        return new Namespace.AllowList(capabilities.texts("Enabled" + kind), capabilities.texts("Disabled" + kind));
+    }
+
+    private static CompletionStage<Written> delete(Call call) {
+        Write deletion = Namespace.TABLE.delete(call.path("name"), Command.ANY_INDEX);
+        call.region().checkUndeclared(view -> Namespaces.check(view, deletion));
+        return call.region().write(deletion).thenApply(attempt -> new Written(attempt.index(), null));
     }
 }

@@ -3,25 +3,22 @@ package dev.steppe.agent.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.agent.api.JobProgress;
-import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.NodePoolDetails;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.keyvalue.KeyValue;
-import dev.steppe.state.StateContent;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  * engine stores what it needs of a pool; its metadata are a key-value.
  */
 final class NodePoolRoutes {
-    private static final int ERROR = 500;
     private static final String NO_POOL = "node pool not found";
-    private static final String KEY_PREFIX = "node-pool/";
 
     private static final List<Field> FIELDS = List.of(
             Field.text("Name"),
@@ -95,11 +90,10 @@ final class NodePoolRoutes {
     }
 
     private static ObjectNode write(NodePool pool, StateView view) {
-        KeyValue row = view.keyValue(KEY_PREFIX + pool.name());
+        KeyValueTable.Row<String, NodePoolDetails> row = NodePoolDetails.TABLE.get(view, pool.name());
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("Name", pool.name()).put("Description", pool.description());
-        JsonNode meta = Description.stored(row).path("Meta");
-        node.set("Meta", meta.isEmpty() ? null : meta);
+        node.set("Meta", row == null ? null : Description.objectOf(row.value().meta()));
         Algorithm algorithm = pool.algorithm();
         Boolean oversubscription = pool.memoryOversubscription();
         if (algorithm == null && oversubscription == null) {
@@ -121,7 +115,9 @@ final class NodePoolRoutes {
         Description wanted = new Description(call.json());
         String name = wanted.name(call.path("pool"));
         if (isBuiltIn(name)) {
-            throw new RequestRefused(ERROR, "node pool \"" + name + "\" is built in and cannot be changed");
+            // Apply refuses it too, but where the pool has an entry of its own, its row would be written first.
+            throw call.region()
+                    .refused(Refusal.of(RefusalCode.POOL_NOT_WRITABLE, name), RefusalResponses.Operation.OTHER);
         }
         JsonNode scheduler = wanted.json().path("SchedulerConfiguration");
         JsonNode oversubscription = scheduler.path("MemoryOversubscriptionEnabled");
@@ -130,14 +126,9 @@ final class NodePoolRoutes {
                 wanted.remark("Description"),
                 algorithm(new Description(scheduler).text("SchedulerAlgorithm")),
                 oversubscription.isBoolean() ? (Boolean) oversubscription.booleanValue() : null);
-        ObjectNode stored = JsonNodeFactory.instance.objectNode();
-        ObjectNode meta = wanted.textMap("Meta");
-        if (meta != null) {
-            stored.set("Meta", meta);
-        }
-        Region region = call.region();
-        return region.write(Write.put(KEY_PREFIX + name, Description.storable(stored), Command.ANY_INDEX))
-                .thenCompose(unused -> region.propose(new Command.PutNodePool(pool)))
+        NodePoolDetails details = new NodePoolDetails(wanted.textMap("Meta"));
+        return call.region()
+                .propose(new Command.PutNodePool(pool), NodePoolDetails.TABLE.put(name, details, Command.ANY_INDEX))
                 .thenApply(done -> new Written(done.index(), null));
     }
 
@@ -151,53 +142,8 @@ final class NodePoolRoutes {
 
     private static CompletionStage<Written> delete(Call call) {
         String name = call.path("pool");
-        Region region = call.region();
-        RegionState state = region.feed().state();
-        List<String> uses = new ArrayList<>();
-        String place = " in regions: [" + region.name() + "]";
-        if (hasLiveJob(state, name)) {
-            uses.add("node pool \"" + name + "\" has non-terminal jobs" + place);
-        }
-        if (hasNode(state.view(), name)) {
-            uses.add("node pool \"" + name + "\" has nodes" + place);
-        }
-        if (!uses.isEmpty()) {
-            throw RequestRefused.of(ERROR, uses);
-        }
-        if (!pools(state.view()).containsKey(name)) {
-            throw new RequestRefused(ERROR, NO_POOL);
-        }
-        KeyValue row = state.view().keyValue(KEY_PREFIX + name);
-        return region.propose(new Command.DropNodePool(name))
-                .thenCompose(done -> row == null
-                        ? CompletableFuture.completedFuture(done.index())
-                        // If it was created again meanwhile, its new metadata stay.
-                        : region.write(Write.delete(row.key(), row.modifyIndex()))
-                                .thenApply(Region.Attempt::index))
-                .thenApply(index -> new Written(index, null));
-    }
-
-    private static boolean hasNode(StateView view, String pool) {
-        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-            if (pool.equals(Job.ALL_POOL)
-                    || view.nodeAt(ordinal).node().nodePool().equals(pool)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean hasLiveJob(RegionState state, String pool) {
-        JobWriter writer = new JobWriter(state.rows());
-        StateContent content = state.view().content();
-        for (int at = content.jobFrom(0); at != StateContent.NONE; at = content.jobFrom(at + 1)) {
-            JobVersion row = writer.newest(content.jobKeyAt(at));
-            if (row != null
-                    && row.spec().nodePool().equals(pool)
-                    && !JobProgress.of(state.view(), row).status().equals("dead")) {
-                return true;
-            }
-        }
-        return false;
+        return call.region()
+                .propose(new Command.DropNodePool(name), NodePoolDetails.TABLE.delete(name, Command.ANY_INDEX))
+                .thenApply(done -> new Written(done.index(), null));
     }
 }

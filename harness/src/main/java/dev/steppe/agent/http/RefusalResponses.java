@@ -51,6 +51,7 @@ final class RefusalResponses {
 
     private static final Map<Class<?>, Operation> BY_COMMAND = Map.of(
             Command.ScaleGroup.class, Operation.SCALE,
+            Command.ScaleWithEvent.class, Operation.SCALE,
             Command.RevertJob.class, Operation.REVERT,
             Command.MarkVersion.class, Operation.MARK_STABLE,
             Command.TagVersion.class, Operation.TAG,
@@ -61,15 +62,17 @@ final class RefusalResponses {
     private final Refusal refusal;
     private final Operation operation;
     private final IdFormat ids;
+    private final String region;
 
-    private RefusalResponses(Refusal refusal, Operation operation, IdFormat ids) {
+    private RefusalResponses(Refusal refusal, Operation operation, IdFormat ids, String region) {
         this.refusal = refusal;
         this.operation = operation;
         this.ids = ids;
+        this.region = region;
     }
 
-    static RequestRefused of(Refusal refusal, Operation operation, IdFormat ids) {
-        return new RefusalResponses(refusal, operation, ids).response();
+    static RequestRefused of(Refusal refusal, Operation operation, IdFormat ids, String region) {
+        return new RefusalResponses(refusal, operation, ids, region).response();
     }
 
     private RequestRefused response() {
@@ -127,10 +130,38 @@ final class RefusalResponses {
                 explained(ERROR, "eval broker is enabled; eval broker must be paused to delete evals");
             case EVALUATION_NOT_FOUND -> words(ERROR, "eval not found");
 
-            // Nodes, allocations, node pools and volumes
+            // Nodes and allocations
             case NODE_NOT_FOUND, NODE_UNKNOWN -> words(ERROR, "node not found");
             case ALLOCATION_UNKNOWN -> words(NOT_FOUND, "allocation not found");
+            default -> admissionResponse();
+        };
+    }
+
+    /** For what a region admits, and for the namespaces and node pools that decide it. */
+    private RequestRefused admissionResponse() {
+        return switch (refusal.code()) {
+            // Jobs
+            case JOB_NAMESPACE_MISSING -> listed("job \"{job}\" is in nonexistent namespace \"{namespace}\"");
+            case JOB_POOL_MISSING -> listed("job \"{job}\" is in nonexistent node pool \"{pool}\"");
+            case DRIVER_NOT_ALLOWED ->
+                listed("used task driver \"{driver}\" is not allowed in namespace \"{namespace}\" (task \"{task}\")");
+            case NETWORK_MODE_NOT_ALLOWED ->
+                listed("used group network mode \"{mode}\" is not allowed in namespace \"{namespace}\""
+                        + " (group \"{group}\")");
+
+            // Namespaces
+            case NAMESPACE_NOT_FOUND -> words(ERROR, "namespace not found");
+            case NAMESPACE_BUILT_IN -> words(ERROR, "can not delete default namespace");
+            case NAMESPACE_IN_USE -> inUse("namespace \"{namespace}\" has {content}");
+            case VARIABLE_NAMESPACE_MISSING, VOLUME_NAMESPACE_MISSING ->
+                new RequestRefused(BAD_REQUEST, refusal.message(ids));
+
+            // Node pools
             case POOL_NOT_FOUND -> words(ERROR, "node pool {pool} not found");
+            case POOL_BUILT_IN -> words(ERROR, "deleting node pool \"{pool}\" is not allowed");
+            case POOL_NOT_WRITABLE -> words(BAD_REQUEST, "modifying node pool \"{pool}\" is not allowed");
+            case POOL_HAS_JOBS -> inUse("node pool \"{pool}\" has non-terminal jobs");
+            case POOL_HAS_NODES -> inUse("node pool \"{pool}\" has nodes");
             default -> own();
         };
     }
@@ -186,6 +217,10 @@ final class RefusalResponses {
     /** In the form of a list of errors. */
     private RequestRefused listed(String template) {
         return RequestRefused.of(ERROR, List.of(refusal.fill(template, ids)));
+    }
+
+    private RequestRefused inUse(String template) {
+        return RequestRefused.of(ERROR, List.of(refusal.fill(template, ids) + " in regions: [" + region + "]"));
     }
 
     private RequestRefused own() {

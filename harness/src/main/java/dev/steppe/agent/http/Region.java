@@ -4,17 +4,23 @@ import dev.steppe.agent.api.PublicIds;
 import dev.steppe.agent.http.RefusalResponses.Operation;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.Namespaces;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One region behind the API: its access, its newest state and its held reads. Any thread.
@@ -94,6 +100,42 @@ record Region(
                         workers);
     }
 
+    /**
+     * Whether a command and its key-value rows can be one entry, which older servers of the region could not decode.
+     */
+    boolean commitsTogether() {
+        return access.view().follows(ApplyRule.COMMANDS_COMMIT_TOGETHER);
+    }
+
+    /**
+     * Proposes a command together with the unconditional write of a row that it owns. Where they cannot be one entry,
+     * the row is written before its owner and deleted after it.
+     */
+    CompletionStage<Done> propose(Command.Combinable command, Write row) {
+        if (commitsTogether()) {
+            return propose(new Command.WithKeyValues(command, new Command.WriteKeyValues(List.of(row))));
+        }
+        if (row.kind() == Command.WriteKeyValues.Kind.PUT) {
+            return write(row).thenCompose(unused -> propose(command));
+        }
+        KeyValue stored = access.view().keyValue(row.key());
+        // If the owner is created again meanwhile, its new row stays.
+        Write deletion = Write.delete(row.key(), stored == null ? 0 : stored.modifyIndex());
+        return propose(command).thenCompose(done -> write(deletion).thenApply(unused -> done));
+    }
+
+    /**
+     * Runs a check of namespaces against the view of this server, as long as apply does not run it: until every server
+     * of the region has been upgraded.
+     */
+    void checkUndeclared(Function<StateView, @Nullable Refusal> check) {
+        StateView view = feed.state().view();
+        Refusal refusal = Namespaces.areDeclared(view) ? null : check.apply(view);
+        if (refusal != null) {
+            throw refused(refusal, Operation.OTHER);
+        }
+    }
+
     /** Sends a request; the stage fails with {@link RequestRefused} if it was not carried out. */
     CompletionStage<Done> ask(LongFunction<Ask> ask) {
         return answer(ask)
@@ -130,7 +172,7 @@ record Region(
 
     /** The response to a refusal, with the ids that users know. */
     RequestRefused refused(Refusal refusal, Operation operation) {
-        return RefusalResponses.of(refusal, operation, ids());
+        return RefusalResponses.of(refusal, operation, ids(), name());
     }
 
     private GatewayMessage.Accepted accepted(Answer answer) {

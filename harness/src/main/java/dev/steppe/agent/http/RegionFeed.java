@@ -6,6 +6,7 @@ import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.Found.Interest;
 import dev.steppe.agent.http.RegionState.Changes;
+import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -163,7 +164,7 @@ final class RegionFeed {
         }
         for (String key : journal.keys()) {
             touched.add(new Found.OfKey(key));
-            JobKey job = JobRecords.jobOf(key);
+            JobKey job = ScalingHistory.TABLE.keyOf(key);
             if (job != null) {
                 touched.add(new Found.OfJob(job));
             }

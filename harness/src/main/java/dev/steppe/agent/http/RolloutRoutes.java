@@ -5,10 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.PublicIds;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.JobSource;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutReport;
@@ -142,11 +145,12 @@ final class RolloutRoutes {
             throw new RequestRefused(
                     ERROR, "version " + version + " of job " + key.id() + " " + reason + ": submit its job file");
         }
+        KeyValue stored = JobSource.storedFor(region.feed().state().view(), key, version);
         return JobWrites.register(
                 region,
                 submission,
-                requestId -> new GatewayMessage.SubmitRollout(
-                        requestId, submission, Collections.emptySortedMap(), true, wallClock.getAsLong()),
-                null);
+                (requestId, source) -> new GatewayMessage.SubmitRollout(
+                        requestId, submission, Collections.emptySortedMap(), true, wallClock.getAsLong(), source),
+                stored == null ? Opaque.NONE : stored.value());
     }
 }

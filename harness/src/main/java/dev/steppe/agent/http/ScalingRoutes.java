@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import dev.steppe.agent.api.JobProgress;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RefusalResponses.Operation;
@@ -12,30 +13,25 @@ import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.Times;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.ScalingEvent;
+import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** Scales groups of jobs, and keeps who did that: the newest events of each group. */
 final class ScalingRoutes {
     private static final int BAD_REQUEST = 400;
-    private static final int EVENTS_MAX = 20;
     private static final int EVENT_MAX_BYTES = 4_096;
-    /** Above it, fewer events are kept. */
-    private static final int EVENTS_MAX_BYTES = 500_000;
-
     private static final int ATTEMPTS_MAX = 16;
 
     private final LongSupplier wallClock;
@@ -68,45 +64,41 @@ final class ScalingRoutes {
                                 JobWrites.POLICY_OVERRIDE));
     }
 
-    private static String keyOf(JobKey job) {
-        return JobRecords.prefix(JobRecords.SCALINGS, job);
-    }
-
     private static Found show(Call call, RegionState state) {
         JobWriter writer = new JobWriter(state.rows());
         JobVersion job = writer.newest(call.job());
         if (job == null) {
             return Found.nothing(state, Table.JOBS, JobWrites.NO_JOB);
         }
-        KeyValue row = events(state.view(), job);
+        KeyValue row = ScalingHistory.storedFor(state.view(), job.key());
         long jobIndex = Math.max(
                 job.indexes().modifyIndex(), JobProgress.of(state.view(), job).modifyIndex());
         return Found.ofJob(job.key(), row == null ? jobIndex : Math.max(jobIndex, row.modifyIndex()), () -> {
             ObjectNode node = writer.scale(job);
-            document(row)
-                    .properties()
-                    .forEach(group -> node.path("TaskGroups")
-                            .path(group.getKey())
-                            .withObject("")
-                            .set("Events", group.getValue()));
+            ScalingHistory.of(state.view(), job.key()).groups().forEach((group, events) -> {
+                if (node.path("TaskGroups").path(group) instanceof ObjectNode status) {
+                    ArrayNode list = status.putArray("Events");
+                    events.forEach(event -> list.add(json(event, state)));
+                }
+            });
             return node;
         });
     }
 
-    private static @Nullable KeyValue events(StateView view, JobVersion job) {
-        KeyValue row = view.keyValue(keyOf(job.key()));
-        return row != null && JobRecords.isOf(job, row) ? row : null;
-    }
-
-    /** The events of each group, newest first. */
-    private static ObjectNode document(@Nullable KeyValue row) {
-        try {
-            return row == null
-                    ? JsonNodeFactory.instance.objectNode()
-                    : (ObjectNode) Call.parsed(row.value().bytes());
-        } catch (IOException malformed) {
-            throw new IllegalStateException("the scaling events of a job are no JSON", malformed);
-        }
+    private static ObjectNode json(ScalingEvent event, RegionState state) {
+        ScalingEvent.Effect effect = event.effect();
+        String evaluation = effect.evalId() == 0
+                ? effect.publicEvalId()
+                : state.rows().ids().evaluationText(effect.evalId());
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        node.put("Count", event.count() == ScalingEvent.NO_COUNT ? null : Integer.valueOf(event.count()));
+        node.put("PreviousCount", event.previousCount())
+                .put("Error", event.isError())
+                .put("Message", event.message());
+        node.putRawValue("Meta", new RawValue(event.metaJson().isEmpty() ? "null" : event.metaJson()));
+        return node.put("Time", event.timeNs())
+                .put("EvalID", evaluation.isEmpty() ? null : evaluation)
+                .put("CreateIndex", effect.index());
     }
 
     private CompletionStage<Written> scale(Call call) {
@@ -121,14 +113,15 @@ final class ScalingRoutes {
         if (isCounted && body.path("Error").asBoolean()) {
             throw new RequestRefused(BAD_REQUEST, "an event with Error changes nothing: leave out Count");
         }
-        int before = -1;
-        for (TaskGroup one : job.spec().groups()) {
-            before = one.name().equals(group) ? one.count() : before;
-        }
+        int before = job.spec().group(group).map(TaskGroup::count).orElse(-1);
         if (before < 0 && !isCounted) {
             throw call.region().refused(Refusal.of(RefusalCode.GROUP_NOT_FOUND, job.key(), group), Operation.SCALE);
         }
-        ObjectNode event = event(body, isCounted, before);
+        ScalingEvent event = event(body, isCounted ? count.asInt() : ScalingEvent.NO_COUNT);
+        if (isCounted && call.region().commitsTogether()) {
+            Command.ScaleGroup scaling = command(call, group, count.asInt(), body);
+            return JobWrites.propose(call, new Command.ScaleWithEvent(scaling, ScalingEvent.CODEC.encode(event)));
+        }
         CompletionStage<Written> scaled = isCounted
                 ? JobWrites.propose(call, command(call, group, count.asInt(), body))
                 : CompletableFuture.completedFuture(JobWrites.unchanged(
@@ -136,9 +129,9 @@ final class ScalingRoutes {
                         call.region().feed().state().view().index()));
         return scaled.thenCompose(written -> {
             ObjectNode outcome = (ObjectNode) Objects.requireNonNull(written.body());
-            event.set("EvalID", isCounted ? outcome.path("EvalID") : null);
-            event.put("CreateIndex", written.index());
-            return CompletableFuture.completedFuture(event)
+            ScalingEvent.Effect effect = new ScalingEvent.Effect(
+                    written.index(), 0, outcome.path("EvalID").asText());
+            return CompletableFuture.completedFuture(event.applied(before, effect))
                     .thenComposeAsync(
                             whole -> add(call.region(), call.job(), group, whole, ATTEMPTS_MAX),
                             call.region().workers())
@@ -153,62 +146,44 @@ final class ScalingRoutes {
         return new Written(written.index(), outcome.put("Warnings", warning));
     }
 
-    /** {@code before}: the count until now. */
-    private ObjectNode event(JsonNode body, boolean isCounted, int before) {
-        ObjectNode event = JsonNodeFactory.instance.objectNode();
-        event.set("Count", isCounted ? body.path("Count") : null);
-        event.put("PreviousCount", before)
-                .put("Error", body.path("Error").asBoolean())
-                .put("Message", body.path("Message").asText(""));
-        event.set("Meta", body.path("Meta").isObject() ? body.path("Meta") : null);
-        event.put("Time", wallClock.getAsLong() * Times.NANOS_PER_MILLI);
-        if (Answers.jsonBytes(event, false).length > EVENT_MAX_BYTES) {
+    private ScalingEvent event(JsonNode body, int count) {
+        ScalingEvent event = new ScalingEvent(
+                count,
+                0,
+                body.path("Error").asBoolean(),
+                body.path("Message").asText(""),
+                body.path("Meta").isObject() ? body.path("Meta").toString() : "",
+                wallClock.getAsLong() * Times.NANOS_PER_MILLI,
+                ScalingEvent.Effect.NONE);
+        if (ScalingEvent.CODEC.encode(event).lengthBytes() > EVENT_MAX_BYTES) {
             throw new RequestRefused(
                     BAD_REQUEST, "Message and Meta are too long: use at most " + EVENT_MAX_BYTES + " bytes");
         }
         return event;
     }
 
-    private Command command(Call call, String group, int count, JsonNode body) {
+    private Command.ScaleGroup command(Call call, String group, int count, JsonNode body) {
         long checkIndex = body.path("JobModifyIndex").asLong(0);
         return new Command.ScaleGroup(
                 call.job(), group, count, checkIndex == 0 ? Command.ANY_INDEX : checkIndex, wallClock.getAsLong());
     }
 
-    /** Adds an event on top of those that are known here, and again if others were added meanwhile. */
+    /** Adds an event in an entry of its own, by compare-and-set with retries. */
     private static CompletionStage<Boolean> add(
-            Region region, JobKey job, String group, ObjectNode event, int attempts) {
+            Region region, JobKey job, String group, ScalingEvent event, int attempts) {
         StateView view = region.feed().state().view();
         JobVersion current = view.job(job);
         if (current == null || attempts == 0) {
             throw new RequestRefused(503, current == null ? "the job is gone" : "others scale this job all the time");
         }
-        KeyValue stored = view.keyValue(keyOf(job));
-        ObjectNode events = document(events(view, current));
-        events.withArrayProperty(group).insert(0, event);
-        byte[] bytes = shortened(events);
-        Write write = Write.put(keyOf(job), Opaque.of(bytes), stored == null ? 0 : stored.modifyIndex());
+        KeyValue stored = ScalingHistory.TABLE.stored(view, job);
+        ScalingHistory history = ScalingHistory.of(view, job).with(group, event);
+        Write write = ScalingHistory.TABLE.put(job, history, stored == null ? 0 : stored.modifyIndex());
         return region.write(write)
                 .thenComposeAsync(
                         result -> result.isWritten()
                                 ? CompletableFuture.completedFuture(true)
                                 : add(region, job, group, event, attempts - 1),
                         region.workers());
-    }
-
-    private static byte[] shortened(ObjectNode events) {
-        byte[] bytes = new byte[0];
-        for (int kept = EVENTS_MAX; kept > 0; kept /= 2) {
-            for (JsonNode group : events) {
-                while (group.size() > kept) {
-                    ((ArrayNode) group).remove(group.size() - 1);
-                }
-            }
-            bytes = Answers.jsonBytes(events, false);
-            if (bytes.length <= EVENTS_MAX_BYTES) {
-                return bytes;
-            }
-        }
-        return bytes;
     }
 }

@@ -9,6 +9,7 @@ import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.PublicIds;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.variable.VariablePath;
+import dev.steppe.fsm.Namespaces;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateContent;
@@ -93,9 +94,7 @@ final class SearchRoutes {
 
     private static Stream<String> names(String kind, String namespace, RegionState state) {
         return switch (kind) {
-            case "namespaces" ->
-                new Namespaces(state)
-                        .all("").stream().map(row -> row.path("Name").asText());
+            case "namespaces" -> Namespaces.names(state.view()).stream();
             case "node_pools" -> NodePoolRoutes.pools(state.view()).keySet().stream();
             case "vars" ->
                 state.view().keyValues(VariablePath.TABLE, "", Integer.MAX_VALUE).stream()

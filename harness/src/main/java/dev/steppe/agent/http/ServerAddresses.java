@@ -2,8 +2,7 @@ package dev.steppe.agent.http;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
-import dev.steppe.model.job.Opaque;
-import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.keyvalue.Tables;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -14,8 +13,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class ServerAddresses {
     static final long PERIOD_SECONDS = 2;
 
-    private static final String KEY_PREFIX = "operator/http/";
-
     private final Region region;
     private final AtomicBoolean isWriting = new AtomicBoolean();
 
@@ -25,8 +22,7 @@ final class ServerAddresses {
 
     /** {@code HOST:PORT}; empty if the server has not written it yet. */
     static String of(Region region, int memberId) {
-        KeyValue row = region.access().view().keyValue(KEY_PREFIX + memberId);
-        return row == null ? "" : row.value().text();
+        return Tables.SERVER_ADDRESSES.valueOr(region.access().view(), memberId, "");
     }
 
     /** Writes the address of this server if it is not known. Called every {@link #PERIOD_SECONDS}; returns at once. */
@@ -37,7 +33,7 @@ final class ServerAddresses {
                 && region.access().status().leaderId() >= 0
                 && !of(region, memberId).equals(own);
         if (isDue && isWriting.compareAndSet(false, true)) {
-            Write write = Write.put(KEY_PREFIX + memberId, Opaque.of(own), Command.ANY_INDEX);
+            Write write = Tables.SERVER_ADDRESSES.put(memberId, own, Command.ANY_INDEX);
             CompletionStage<Region.Attempt> unused =
                     region.write(write).whenComplete((written, fault) -> isWriting.set(false));
         }

@@ -6,16 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.Region.Done;
 import dev.steppe.agent.http.RegionState.Table;
-import dev.steppe.agent.json.JobSource;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.JobSource;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateView;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,41 +35,29 @@ final class SubmissionRoutes {
                 .with("version");
     }
 
+    static boolean isKeepable(Opaque source) {
+        return source.lengthBytes() <= SOURCE_MAX_BYTES;
+    }
+
     /**
-     * Stores the file of the version that was submitted. The result is a warning: the job runs whether or not its file
-     * is kept. Empty if all is well.
+     * Stores the file of the version that was submitted, unless the job's own entry did: the region has older servers,
+     * the entry had no room, or no region got a new version. The result is a warning, empty if all is well: the job
+     * runs whether or not its file is kept.
      */
-    static CompletionStage<String> keep(Region region, JobKey job, Done done, @Nullable JobSource source) {
-        if (source == null || done.version() < 0) {
-            return CompletableFuture.completedFuture("");
-        }
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("Source", source.text()).put("Format", source.format());
-        ObjectNode flags = node.putObject("VariableFlags");
-        source.variableFlags().forEach(flags::put);
-        node.put("Variables", source.variables());
-        byte[] bytes = Answers.jsonBytes(node, false);
-        if (bytes.length > SOURCE_MAX_BYTES) {
-            return CompletableFuture.completedFuture("the file of the job is not kept: it has " + bytes.length
+    static CompletionStage<String> keep(Region region, JobKey job, Done done, Opaque source) {
+        if (!isKeepable(source)) {
+            return CompletableFuture.completedFuture("the file of the job is not kept: it has " + source.lengthBytes()
                     + " bytes, and " + SOURCE_MAX_BYTES + " are possible");
         }
-        StateView view = done.state().view();
-        List<JobVersion> versions = new JobWriter(done.state().rows()).versions(job);
-        String key = JobRecords.prefix(JobRecords.SOURCES, job) + done.version();
-        Opaque value = Opaque.of(bytes);
-        KeyValue row = view.keyValue(key);
-        if (row != null && row.value().equals(value) && !versions.isEmpty() && JobRecords.isOf(versions.get(0), row)) {
+        KeyValue stored = JobSource.storedFor(done.state().view(), job, done.version());
+        // The entry is known for a job of one region; a later one that wrote the row came with a later file.
+        boolean isStored = stored != null
+                && (stored.value().equals(source) || (done.index() > 0 && stored.modifyIndex() > done.index()));
+        if (source.lengthBytes() == 0 || done.version() < 0 || isStored) {
             return CompletableFuture.completedFuture("");
         }
-        List<Write> writes = new ArrayList<>();
-        for (KeyValue one : view.keyValues(JobRecords.prefix(JobRecords.SOURCES, job), "", Integer.MAX_VALUE)) {
-            boolean isKept = versions.stream().anyMatch(version -> one.key().endsWith("/" + version.version()));
-            if (!isKept && !one.key().equals(key)) {
-                writes.add(Write.delete(one.key(), Command.ANY_INDEX));
-            }
-        }
-        writes.add(Write.put(key, value, Command.ANY_INDEX));
-        return region.write(writes.toArray(Write[]::new))
+        String key = JobSource.TABLE.storedKey(new JobSource.Key(job, done.version()));
+        return region.write(Write.put(key, source, Command.ANY_INDEX))
                 .handle((result, fault) -> fault == null
                         ? ""
                         : "the file of the job is not kept: "
@@ -91,7 +77,7 @@ final class SubmissionRoutes {
                 : Found.ofKey(row.key(), row.modifyIndex(), () -> submission(version, row));
     }
 
-    /** The file of the version, or of another one with the same specification: a version that was reverted to. */
+    /** The file of the version, or of another one with the same specification: one that was reverted to at level 1. */
     private static @Nullable KeyValue source(StateView view, List<JobVersion> versions, JobVersion wanted) {
         KeyValue found = source(view, wanted);
         for (JobVersion other : versions) {
@@ -101,18 +87,18 @@ final class SubmissionRoutes {
     }
 
     private static @Nullable KeyValue source(StateView view, JobVersion version) {
-        KeyValue row = view.keyValue(JobRecords.prefix(JobRecords.SOURCES, version.key()) + version.version());
-        return row != null && JobRecords.isOf(version, row) ? row : null;
+        return JobSource.storedFor(view, version.key(), version.version());
     }
 
     private static JsonNode submission(JobVersion version, KeyValue row) {
-        try {
-            ObjectNode node = (ObjectNode) Call.parsed(row.value().bytes());
-            return node.put("JobID", version.key().id())
-                    .put("Namespace", version.key().namespace())
-                    .put("JobModifyIndex", version.indexes().jobModifyIndex());
-        } catch (IOException malformed) {
-            throw new IllegalStateException(row.key() + " has no JSON", malformed);
-        }
+        JobSource source = JobSource.TABLE.decode(row);
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        node.put("Source", source.text()).put("Format", source.format());
+        ObjectNode flags = node.putObject("VariableFlags");
+        source.variableFlags().forEach(flags::put);
+        return node.put("Variables", source.variables())
+                .put("JobID", version.key().id())
+                .put("Namespace", version.key().namespace())
+                .put("JobModifyIndex", version.indexes().jobModifyIndex());
     }
 }

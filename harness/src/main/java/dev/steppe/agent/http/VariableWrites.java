@@ -9,11 +9,16 @@ import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.Namespaces;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.NamespacedName;
+import dev.steppe.keyvalue.VariableLock;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateView;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,11 +89,8 @@ final class VariableWrites {
         Kind kind = query.has("lock-acquire")
                 ? Kind.ACQUIRE
                 : query.has("lock-renew") ? Kind.RENEW : query.has("lock-release") ? Kind.RELEASE : Kind.PUT;
-        if (!new Namespaces(call.region().feed().state()).exists(path.namespace())) {
-            throw new RequestRefused(
-                    BAD_REQUEST,
-                    "variable " + path.path() + " is in nonexistent namespace \"" + path.namespace() + "\"");
-        }
+        call.region()
+                .checkUndeclared(view -> Namespaces.check(view, Write.put(path.key(), Opaque.NONE, Command.ANY_INDEX)));
         return new VariableWrites(call, path, kind, call.secretJson(), wallClock).begin();
     }
 
@@ -140,7 +142,8 @@ final class VariableWrites {
     private CompletionStage<Written> write(KnownState base, int attempts) {
         StateView view = base.state().view();
         KeyValue row = view.keyValue(path.key());
-        VariableLock lock = VariableLock.of(view, path);
+        KeyValueTable.Row<NamespacedName, VariableLock> lockRow = VariableLock.TABLE.get(view, path.name());
+        VariableLock lock = lockRow == null ? null : lockRow.value();
         boolean isHolder =
                 lock != null && lock.id().equals(lockRequest.path("ID").asText());
         boolean isExpected = wantedIndex < 0 || wantedIndex == (row == null ? 0 : row.modifyIndex());
@@ -169,7 +172,7 @@ final class VariableWrites {
         VariableLock next = nextLock(isLocked ? lock : null, view.logTimeMs());
         Write change = change(row);
         return call.region()
-                .write(change, lockChange(lock, next))
+                .write(change, lockChange(lockRow, next))
                 .thenComposeAsync(
                         result -> result.isWritten()
                                 ? CompletableFuture.completedFuture(written(change, row, next, result.index()))
@@ -186,20 +189,22 @@ final class VariableWrites {
 
     private @Nullable VariableLock nextLock(@Nullable VariableLock held, long nowMs) {
         return switch (kind) {
-            case ACQUIRE -> held == null ? VariableLock.wanted(lockRequest, nowMs) : held.renewed(nowMs);
+            case ACQUIRE -> held == null ? LockJson.read(lockRequest, nowMs) : held.renewed(nowMs);
             case RENEW -> held == null ? null : held.renewed(nowMs);
             case PUT -> held;
             case RELEASE, DELETE -> null;
         };
     }
 
-    private Write lockChange(@Nullable VariableLock before, @Nullable VariableLock next) {
-        String key = VariableLock.keyOf(path);
-        long index = before == null ? 0 : before.index();
-        if (next == null) {
-            return before == null ? Write.check(key, 0) : Write.delete(key, index);
+    private Write lockChange(
+            KeyValueTable.@Nullable Row<NamespacedName, VariableLock> before, @Nullable VariableLock next) {
+        long index = before == null ? 0 : before.modifyIndex();
+        if (Objects.equals(next, before == null ? null : before.value())) {
+            return VariableLock.TABLE.check(path.name(), index);
         }
-        return next.equals(before) ? Write.check(key, index) : Write.put(key, next.value(), index);
+        return next == null
+                ? VariableLock.TABLE.delete(path.name(), index)
+                : VariableLock.TABLE.put(path.name(), next, index);
     }
 
     /** The write of the variable itself; a lock needs one that exists. */
@@ -246,7 +251,7 @@ final class VariableWrites {
             }
         }
         if (lock != null && kind != Kind.PUT) {
-            variable.set("Lock", lock.json());
+            variable.set("Lock", LockJson.write(lock));
         }
         return new Written(index, variable);
     }

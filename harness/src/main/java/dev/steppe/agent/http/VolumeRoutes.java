@@ -9,18 +9,23 @@ import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.Times;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.Namespaces;
+import dev.steppe.keyvalue.NamespacedName;
+import dev.steppe.keyvalue.VolumeDetails;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.model.volume.Volume.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 final class VolumeRoutes {
     private static final int NOT_FOUND = 404;
     private static final String NO_VOLUME = "volume not found";
-    private static final String KEY_PREFIX = "volume/";
     /** The one plugin for host volumes that clients have: it makes a directory. */
     private static final String PLUGIN = "mkdir";
 
@@ -184,8 +188,12 @@ final class VolumeRoutes {
         return kind.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String keyOf(Volume volume) {
-        return KEY_PREFIX + volume.namespace() + "/" + volume.id();
+    private static NamespacedName keyOf(Volume volume) {
+        return new NamespacedName(volume.namespace(), volume.id());
+    }
+
+    private static VolumeDetails details(Volume volume, RegionState state) {
+        return VolumeDetails.TABLE.valueOr(state.view(), keyOf(volume), VolumeDetails.NONE);
     }
 
     private static String nodeId(Volume volume, RegionState state) {
@@ -200,9 +208,7 @@ final class VolumeRoutes {
     private static String pluginId(Volume volume, RegionState state) {
         return volume.kind() == Kind.CSI
                 ? volume.where()
-                : Description.stored(state.view().keyValue(keyOf(volume)))
-                        .path("PluginID")
-                        .asText();
+                : details(volume, state).pluginId();
     }
 
     private static BiFunction<Call, RegionState, Found> show(Kind kind) {
@@ -226,7 +232,7 @@ final class VolumeRoutes {
     }
 
     private static ObjectNode stub(Volume volume, RegionState state) {
-        KeyValue row = state.view().keyValue(keyOf(volume));
+        KeyValue row = VolumeDetails.TABLE.stored(state.view(), keyOf(volume));
         NodeRow node = volume.kind() == Kind.HOST ? state.view().node(volume.where()) : null;
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("ID", volume.id()).put("Name", volume.name()).put("Namespace", volume.namespace());
@@ -240,7 +246,7 @@ final class VolumeRoutes {
         Volume.Mode mode =
                 volume.modes().isEmpty() ? USUAL_MODE : volume.modes().get(0);
         json.put("AccessMode", mode.access()).put("AttachmentMode", mode.attachment());
-        json.put("CapacityBytes", Description.stored(row).path("CapacityBytes").asLong());
+        json.put("CapacityBytes", details(volume, state).capacityBytes());
         json.put("CreateIndex", row == null ? 1 : row.createIndex());
         json.put("ModifyIndex", row == null ? 1 : row.modifyIndex());
         json.put("CreateTime", row == null ? 0 : nanos(state, row.createIndex()));
@@ -253,9 +259,9 @@ final class VolumeRoutes {
 
     private static ObjectNode whole(Volume volume, RegionState state) {
         ObjectNode json = stub(volume, state);
-        JsonNode stored = Description.stored(state.view().keyValue(keyOf(volume)));
-        json.put("HostPath", stored.path("HostPath").asText());
-        json.set("Parameters", stored.path("Parameters").isObject() ? stored.path("Parameters") : null);
+        VolumeDetails details = details(volume, state);
+        json.put("HostPath", details.hostPath());
+        json.set("Parameters", Description.objectOf(details.parameters()));
         ArrayNode modes = json.putArray("RequestedCapabilities");
         volume.modes()
                 .forEach(mode ->
@@ -331,8 +337,12 @@ final class VolumeRoutes {
     private static CompletionStage<Written> store(Call call, Description wanted, NodeRow node, String path) {
         String named = wanted.text("Namespace");
         String namespace = named.isEmpty() ? call.query().namespace() : named;
-        if (!new Namespaces(call.region().feed().state()).exists(namespace)) {
-            throw Description.refusal("Namespace \"" + namespace + "\" does not exist; create it first");
+        // Apply checks it as well, but by then the directory has been made.
+        if (!Namespaces.exists(call.region().feed().state().view(), namespace)) {
+            throw call.region()
+                    .refused(
+                            Refusal.of(RefusalCode.VOLUME_NAMESPACE_MISSING, namespace),
+                            RefusalResponses.Operation.OTHER);
         }
         String id = wanted.text("ID");
         Volume volume = new Volume(
@@ -347,26 +357,26 @@ final class VolumeRoutes {
                 modes(wanted.json().path("RequestedCapabilities")),
                 List.of(),
                 List.of());
-        ObjectNode stored = JsonNodeFactory.instance.objectNode();
-        stored.put("PluginID", path.isEmpty() ? PLUGIN : wanted.text("PluginID"));
-        stored.put("CapacityBytes", wanted.json().path("CapacityBytes").asLong());
-        ObjectNode parameters = wanted.textMap("Parameters");
-        if (parameters != null) {
-            stored.set("Parameters", parameters);
-        }
+        String plugin = path.isEmpty() ? PLUGIN : wanted.text("PluginID");
+        long capacityBytes = wanted.json().path("CapacityBytes").asLong();
+        SortedMap<String, String> parameters = wanted.textMap("Parameters");
         Region region = call.region();
         CompletionStage<String> place = VolumeDirectories.hasClient(call, node)
                 ? VolumeDirectories.add(call, node, volume.id(), volume.name(), path)
                 : CompletableFuture.completedFuture(path);
-        return place.thenCompose(found -> region.write(Write.put(
-                        keyOf(volume), Description.storable(stored.put("HostPath", found)), Command.ANY_INDEX)))
-                .thenCompose(unused -> region.propose(new Command.PutVolume(volume)))
+        return place.thenCompose(
+                        found -> put(region, volume, new VolumeDetails(plugin, capacityBytes, parameters, found)))
                 .thenApply(done -> {
                     ObjectNode answer = JsonNodeFactory.instance.objectNode();
                     answer.set("Volume", whole(volume, done.state()));
                     answer.put("Warnings", VolumeDirectories.hasClient(call, node) ? "" : warning(volume, node));
                     return new Written(done.index(), answer.put("Index", done.index()));
                 });
+    }
+
+    private static CompletionStage<Region.Done> put(Region region, Volume volume, VolumeDetails details) {
+        return region.propose(
+                new Command.PutVolume(volume), VolumeDetails.TABLE.put(keyOf(volume), details, Command.ANY_INDEX));
     }
 
     private static boolean isPublished(Volume volume, NodeRow node) {
@@ -398,21 +408,27 @@ final class VolumeRoutes {
             if (volume == null) {
                 throw new RequestRefused(NOT_FOUND, NO_VOLUME);
             }
-            KeyValue row = state.view().keyValue(keyOf(volume));
             NodeRow node = kind == Kind.HOST ? state.view().node(volume.where()) : null;
             boolean isAbandoned = call.query().flag("force") && node != null && node.status() != NodeStatus.READY;
-            CompletionStage<Void> removed = node == null || isAbandoned
-                    ? CompletableFuture.completedFuture(null)
-                    : VolumeDirectories.remove(call, node, volume.id());
-            return removed.thenCompose(
-                            unused -> region.propose(new Command.DropVolume(volume.namespace(), volume.id())))
-                    .thenCompose(done -> row == null
-                            ? CompletableFuture.completedFuture(done.index())
-                            // If it was registered again meanwhile, its new description stays.
-                            : region.write(Write.delete(row.key(), row.modifyIndex()))
-                                    .thenApply(Region.Attempt::index))
-                    .thenApply(index -> new Written(
-                            index, JsonNodeFactory.instance.objectNode().put("Index", index)));
+            Command.DropVolume drop = new Command.DropVolume(volume.namespace(), volume.id());
+            // The directory is removed only after apply has found the volume unused.
+            return region.propose(drop, VolumeDetails.TABLE.delete(keyOf(volume), Command.ANY_INDEX))
+                    .thenCompose(done -> node == null || isAbandoned
+                            ? CompletableFuture.completedFuture(done)
+                            : removeDirectory(call, node, volume, details(volume, state))
+                                    .thenApply(unused -> done))
+                    .thenApply(done -> new Written(
+                            done.index(), JsonNodeFactory.instance.objectNode().put("Index", done.index())));
         };
+    }
+
+    /**
+     * If the node does not remove the directory, the volume is registered again, so that the request can be repeated.
+     */
+    private static CompletionStage<Void> removeDirectory(
+            Call call, NodeRow node, Volume volume, VolumeDetails details) {
+        return VolumeDirectories.remove(call, node, volume.id())
+                .exceptionallyCompose(fault -> put(call.region(), volume, details)
+                        .thenCompose(unused -> CompletableFuture.failedStage(fault)));
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.agent.json;
 
+import dev.steppe.keyvalue.JobSource;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -66,7 +67,7 @@ public record JobRequest(
                 outerRegion.isEmpty() ? region : outerRegion,
                 isChecked ? indexOf(outer.member("JobModifyIndex")) : -1,
                 indexesOf(outer.member("CheckIndexes")),
-                JobSource.of(outer.member("Submission")),
+                JobSourceReader.read(outer.member("Submission")),
                 originOf(job, region));
     }
 

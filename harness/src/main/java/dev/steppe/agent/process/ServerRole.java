@@ -58,7 +58,9 @@ final class ServerRole implements AutoCloseable {
                     .withExclusiveRaftLoop();
             server = RegionServer.open(
                     serverOf(config, own, directory, clusterId),
-                    world.with(network, view -> views.accept(view)).with(new TaskVariables(keys(config, own))));
+                    world.with(network, view -> views.accept(view))
+                            .with(new TaskVariables(keys(config, own)))
+                            .withDeclaredNamespaces());
         } catch (OperatingFault | RuntimeException fault) {
             closeLoops();
             throw fault;

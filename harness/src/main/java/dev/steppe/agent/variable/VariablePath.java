@@ -1,5 +1,9 @@
 package dev.steppe.agent.variable;
 
+import dev.steppe.keyvalue.NamespacedName;
+import dev.steppe.keyvalue.Tables;
+import java.util.Objects;
+
 /**
  * Where a variable is: its path in a namespace.
  *
@@ -7,7 +11,7 @@ package dev.steppe.agent.variable;
  */
 public record VariablePath(String namespace, String path) {
     /** What the keys of all variables begin with. */
-    public static final String TABLE = "variable/";
+    public static final String TABLE = Tables.VARIABLES.prefix();
 
     /** The variable that every task may read; those of a job are below it. */
     static final String OF_JOBS = "nomad/jobs";
@@ -17,13 +21,18 @@ public record VariablePath(String namespace, String path) {
 
     /** The variable that is stored under {@code key}. */
     public static VariablePath ofKey(String key) {
-        int end = key.indexOf('/', TABLE.length());
-        return new VariablePath(key.substring(TABLE.length(), end), key.substring(end + 1));
+        NamespacedName name = Objects.requireNonNull(Tables.VARIABLES.keyOf(key), key);
+        return new VariablePath(name.namespace(), name.name());
+    }
+
+    /** What identifies the variable, and its lock, in their tables. */
+    public NamespacedName name() {
+        return new NamespacedName(namespace, path);
     }
 
     /** The key under which the variable is stored. */
     public String key() {
-        return TABLE + namespace + "/" + path;
+        return Tables.VARIABLES.storedKey(name());
     }
 
     /** Why there can be no such variable, one sentence; empty if there can be one. */

@@ -109,9 +109,7 @@ final class JobRecordsTest {
         Reply reply = scale("scaled", "\"Count\": 3, \"Message\": \"more\", \"Meta\": {\"by\": \"ann\"}");
         assertEquals(200, reply.status(), reply.text());
         Reply shown = client.get("/v1/job/scaled/scale?index=" + seen);
-        while (shown.json().at("/TaskGroups/app/Events").isNull()) { // The count changes a moment before.
-            shown = client.get("/v1/job/scaled/scale?index=" + shown.index());
-        }
+        assertEquals("# any", source("scaled", "?version=1"), "a version that scaling made");
         JsonNode event = shown.json().at("/TaskGroups/app/Events/0");
         assertEquals(3, event.path("Count").asInt());
         assertEquals(1, event.path("PreviousCount").asInt());

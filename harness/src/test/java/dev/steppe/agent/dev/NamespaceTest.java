@@ -79,17 +79,17 @@ final class NamespaceTest {
         client.done("DELETE", "/v1/namespace/shop", "");
         assertEquals(404, client.get("/v1/namespace/shop").status());
         refuses("PUT", "/v1/jobs?namespace=shop", job, "nonexistent namespace");
-        refuses("DELETE", "/v1/namespace/shop", "", "Namespace not found");
-        refuses("DELETE", "/v1/namespace/default", "", "cannot be deleted");
+        refuses("DELETE", "/v1/namespace/shop", "", "namespace not found");
+        refuses("DELETE", "/v1/namespace/default", "", "can not delete default namespace");
     }
 
     @Test
     void holdsJobsToWhatTheirNamespaceAllows() throws Exception {
         String job = ApiJobs.service("web", 1, 1);
         client.write("/v1/namespace/strict", "{\"Capabilities\": {\"EnabledTaskDrivers\": [\"docker\"]}}");
-        refuses("PUT", "/v1/jobs?namespace=strict", job, "which namespace \"strict\" does not allow");
+        refuses("PUT", "/v1/jobs?namespace=strict", job, "is not allowed in namespace \"strict\"");
         client.write("/v1/namespace/strict", "{\"Capabilities\": {\"DisabledNetworkModes\": [\"host\"]}}");
-        refuses("PUT", "/v1/jobs?namespace=strict", job, "has network mode \"host\"");
+        refuses("PUT", "/v1/jobs?namespace=strict", job, "used group network mode \"host\" is not allowed");
         client.write("/v1/namespace/strict", "{\"Capabilities\": {\"DisabledTaskDrivers\": [\"docker\"]}}");
         client.write("/v1/jobs?namespace=strict", job);
     }
@@ -131,11 +131,18 @@ final class NamespaceTest {
         assertEquals(
                 List.of("all", "default"),
                 names("/v1/node/pools?filter=Name != gpu and Name != slow".replace(" ", "%20")));
-        client.write(
+        refuses(
+                "PUT",
+                "/v1/jobs",
+                ApiJobs.batch("wants-gpu", "\"NodePool\": \"gpu\","),
+                "nonexistent node pool \"gpu\"");
+        Reply written = client.send(
+                "PUT",
                 "/v1/node/pools",
                 "{\"Name\": \"gpu\", \"Description\": \"fast\", \"Meta\": {\"owner\": \"ml\"},"
                         + " \"SchedulerConfiguration\": {\"SchedulerAlgorithm\": \"spread\"}}");
         JsonNode pool = client.read("/v1/node/pool/gpu");
+        assertEquals(written.index(), pool.path("ModifyIndex").asLong(), "the pool and its metadata are one entry");
         assertEquals("ml", pool.at("/Meta/owner").asText());
         assertEquals(
                 "spread", pool.at("/SchedulerConfiguration/SchedulerAlgorithm").asText());
@@ -146,9 +153,9 @@ final class NamespaceTest {
         client.await("/v1/evaluations", rows -> !rows.toString().contains("\"blocked\""));
         client.done("DELETE", "/v1/node/pool/gpu", "");
         assertEquals(404, client.get("/v1/node/pool/gpu").status());
-        refuses("DELETE", "/v1/node/pool/gpu", "", "node pool not found");
-        refuses("DELETE", "/v1/node/pool/default", "", "* node pool \"default\" has nodes in regions: [global]");
-        refuses("PUT", "/v1/node/pools", "{\"Name\": \"all\"}", "is built in");
+        refuses("DELETE", "/v1/node/pool/gpu", "", "node pool gpu not found");
+        refuses("DELETE", "/v1/node/pool/default", "", "deleting node pool \"default\" is not allowed");
+        refuses("PUT", "/v1/node/pools", "{\"Name\": \"all\"}", "modifying node pool \"all\" is not allowed");
         refuses(
                 "PUT",
                 "/v1/node/pools",

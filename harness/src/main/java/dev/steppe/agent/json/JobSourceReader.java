@@ -1,26 +1,15 @@
 package dev.steppe.agent.json;
 
-import java.util.Collections;
-import java.util.SortedMap;
+import dev.steppe.keyvalue.JobSource;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The file that a job was made of.
- *
- * @param text of the file
- * @param format {@code hcl2} or {@code json}
- * @param variableFlags values that were given on the command line, by name
- * @param variables text of the files with further values
- */
-public record JobSource(String text, String format, SortedMap<String, String> variableFlags, String variables) {
-    /** Takes an ordered copy. */
-    public JobSource {
-        variableFlags = Collections.unmodifiableSortedMap(new TreeMap<>(variableFlags));
-    }
+/** Reads the file that a job was made of. */
+final class JobSourceReader {
+    private JobSourceReader() {}
 
-    /** Reads the member of a request; null if it has no text. */
-    static @Nullable JobSource of(@Nullable Json submission) {
+    /** Reads the field of a request; null if it has no text. */
+    static @Nullable JobSource read(@Nullable Json submission) {
         if (!(submission instanceof Json.Obj object) || textOf(object, "Source").isEmpty()) {
             return null;
         }
