@@ -44,6 +44,7 @@ public final class RequestHandler {
     private final RequestValidator validator;
     private final PendingRegistrations pendingRegistrations;
     private final ReportQueue reports;
+    private final TaskStateQueue taskStates;
     private final SubmissionQueue submissions;
 
     /** Handles the requests of {@code region}; the same agent owns every argument but the pending registrations. */
@@ -62,6 +63,7 @@ public final class RequestHandler {
         this.pendingRegistrations = pendingRegistrations;
         submissions = new SubmissionQueue(proposals, rules.maxEntryBytes() / 2);
         reports = new ReportQueue(proposals, leaderTasks, rules.maxEntryBytes() / 2);
+        taskStates = new TaskStateQueue(proposals::propose, rules.maxEntryBytes() / 2);
     }
 
     /**
@@ -86,7 +88,7 @@ public final class RequestHandler {
             answered.accept(Assignments.shutdown(read, view));
         } else if (ask instanceof GatewayMessage.ReadSpec read) {
             answered.accept(Assignments.spec(read, view));
-        } else if (proposals.isFull() || reports.isFull()) {
+        } else if (proposals.isFull() || reports.isFull() || taskStates.isFull()) {
             answered.accept(new Busy(ask.requestId()));
         } else if (ask instanceof GatewayMessage.Submit submit) {
             submit(submit, view, level, answered);
@@ -103,7 +105,7 @@ public final class RequestHandler {
 
     /** Proposes the jobs and the reports of clients that came since the last call; returns their number. */
     int doWork(int level) {
-        return submissions.doWork() + reports.doWork(level);
+        return submissions.doWork() + taskStates.doWork() + reports.doWork(level);
     }
 
     /** Deletes evaluations; {@code term} is that of this leader. */
@@ -205,6 +207,8 @@ public final class RequestHandler {
             register(propose.requestId(), register, answered);
         } else if (command instanceof Command.ReportAllocations report) {
             reports.add(propose.requestId(), report, answered);
+        } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
+            taskStates.add(propose.requestId(), write, answered);
         } else {
             propose(propose.requestId(), command, answered);
         }

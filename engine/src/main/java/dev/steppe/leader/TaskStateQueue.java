@@ -1,0 +1,103 @@
+package dev.steppe.leader;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.model.placement.TaskStateKeys;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Task states that are about to be proposed. As in the {@link ReportQueue}, what arrives while one entry is in flight
+ * shares the next one, so the number of entries does not grow with the number of nodes. Owned by the leader agent.
+ */
+final class TaskStateQueue {
+    private static final int WAITING_MAX_BYTES = 32 << 20;
+    /** An upper bound of the bytes of one write in an entry, without its value. */
+    private static final int WRITE_BYTES = 128;
+
+    private final BiConsumer<Command, Proposals.OutcomeHandler> proposals;
+    private final int entryMaxBytes;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private int waitingBytes;
+    private boolean isInFlight;
+
+    private record Waiting(long requestId, List<Write> writes, int sizeBytes, Consumer<Answer> answered) {}
+
+    /** {@code entryMaxBytes}: longest command with the writes of several requests. */
+    TaskStateQueue(BiConsumer<Command, Proposals.OutcomeHandler> proposals, int entryMaxBytes) {
+        this.proposals = proposals;
+        this.entryMaxBytes = entryMaxBytes;
+    }
+
+    /** Whether the command writes only task states, and has no condition that could fail those of other nodes. */
+    static boolean accepts(WriteKeyValues command) {
+        return command.writes().stream()
+                .allMatch(write -> write.key().startsWith(TaskStateKeys.PREFIX)
+                        && write.kind() != WriteKeyValues.Kind.CHECK
+                        && write.ifIndex() == Command.ANY_INDEX);
+    }
+
+    /** Whether the next writes should be refused as {@code Busy}. */
+    boolean isFull() {
+        return waitingBytes >= WAITING_MAX_BYTES;
+    }
+
+    /** Queues a command that was validated, and that this queue {@link #accepts}. */
+    void add(long requestId, WriteKeyValues command, Consumer<Answer> answered) {
+        int sizeBytes = WRITE_BYTES
+                + command.writes().stream()
+                        .mapToInt(write -> WRITE_BYTES + write.value().lengthBytes())
+                        .sum();
+        waiting.addLast(new Waiting(requestId, command.writes(), sizeBytes, answered));
+        waitingBytes += sizeBytes;
+    }
+
+    /** Proposes what waits, unless an entry is in flight; returns the number of requests. */
+    int doWork() {
+        if (isInFlight || waiting.isEmpty()) {
+            return 0;
+        }
+        List<Waiting> batch = new ArrayList<>();
+        SortedMap<String, Write> newest = new TreeMap<>(); // A command may write a key only once.
+        int sizeBytes = 0;
+        do {
+            Waiting next = waiting.removeFirst();
+            batch.add(next);
+            next.writes().forEach(write -> newest.put(write.key(), write));
+            sizeBytes += next.sizeBytes();
+        } while (!waiting.isEmpty() && sizeBytes + waiting.getFirst().sizeBytes() <= entryMaxBytes);
+        waitingBytes -= sizeBytes;
+        isInFlight = true;
+        proposals.accept(new WriteKeyValues(List.copyOf(newest.values())), new BatchHandler(batch));
+        return batch.size();
+    }
+
+    /** Responds to the requests that shared an entry. */
+    private final class BatchHandler implements Proposals.OutcomeHandler {
+        private final List<Waiting> batch;
+
+        private BatchHandler(List<Waiting> batch) {
+            this.batch = batch;
+        }
+
+        @Override
+        public void applied(CommandOutcome outcome) {
+            isInFlight = false;
+            batch.forEach(request -> request.answered().accept(Responses.applied(request.requestId(), outcome)));
+        }
+
+        @Override
+        public void lost(Proposals.Loss loss, String reason) {
+            isInFlight = false;
+            batch.forEach(request -> request.answered().accept(Responses.lost(request.requestId(), loss, reason)));
+        }
+    }
+}
