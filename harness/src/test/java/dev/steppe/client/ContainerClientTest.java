@@ -2,10 +2,12 @@ package dev.steppe.client;
 
 import static dev.steppe.client.ClientFixture.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecSession;
+import dev.steppe.client.driver.TaskStats;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
@@ -43,6 +45,26 @@ final class ContainerClientTest {
                     .get();
             session.resize(43, 121);
             assertEquals(0, session.exit().toCompletableFuture().get(30, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    @Tag("campaign")
+    void theFileThatAContainerWroteIsNotResidentMemory() throws Exception {
+        assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
+        String task = """
+                "Name": "main", "Driver": "docker", "KillSignal": "SIGKILL", "Resources": {"MemoryMB": 128},
+                "Config": {"image": "localhost/busybox:test", "command": "/bin/busybox", "args": ["sh", "-c",
+                  "/bin/busybox head -c 50000000 /dev/zero > /file; echo written; exec /bin/busybox sleep 600"]}
+                """;
+        try (ClientFixture fixture = new ClientFixture(directory, ENGINE)) {
+            AllocationId id = fixture.run(ClientFixture.job("service", task), "web", Held.NONE);
+            fixture.await(id, ClientStatus.RUNNING);
+            fixture.awaitOutput(id, "main", "written\n");
+            TaskStats stats =
+                    fixture.client().stats(id).toCompletableFuture().get().get("main");
+            assertTrue(stats.residentBytes() > 0 && stats.residentBytes() < 25_000_000, stats.toString());
+            assertTrue(stats.cpuTimeNs() > 0, stats.toString());
         }
     }
 

@@ -330,7 +330,7 @@ public final class AllocationWriter {
             return null;
         }
         ArrayNode networks = JsonNodeFactory.instance.arrayNode();
-        ObjectNode network = networks.addObject().put("Mode", wanted.mode().isEmpty() ? "host" : wanted.mode());
+        ObjectNode network = networks.addObject().put("Mode", wanted.mode());
         ArrayNode reserved = network.putArray("ReservedPorts");
         ArrayNode dynamic = network.putArray("DynamicPorts");
         for (Held.Port port : row.held().ports()) {

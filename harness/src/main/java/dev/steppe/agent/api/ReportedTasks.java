@@ -76,13 +76,21 @@ public final class ReportedTasks {
         return isWaiting ? ClientStatus.PENDING : status;
     }
 
-    /** The states by task; null if none are stored, or they cannot be read. */
+    /**
+     * The states by task; null if none are stored, or they cannot be read, or they are outdated: a client that has lost
+     * its record of an allocation reports the end without them.
+     */
     static @Nullable JsonNode states(StateView view, Allocation row) {
         KeyValue stored = stored(view, row);
         try {
-            return stored != null && JSON.readTree(stored.value().text()) instanceof ObjectNode states
-                    ? withEventFields(states)
-                    : null;
+            if (stored == null || !(JSON.readTree(stored.value().text()) instanceof ObjectNode states)) {
+                return null;
+            }
+            ClientStatus status = row.status().client();
+            boolean isOutdated = (status == ClientStatus.COMPLETE || status == ClientStatus.FAILED)
+                    && states.valueStream()
+                            .anyMatch(task -> !task.path("State").asText().equals("dead"));
+            return isOutdated ? null : withEventFields(states);
         } catch (IOException unreadable) {
             return null;
         }

@@ -115,7 +115,7 @@ final class ContainerTask implements RunningTask {
             return counters.path("anon").asLong() + counters.path("file_mapped").asLong();
         }
         try {
-            JsonNode top = engine.ask(Request.get(path("/top?ps_args=-o%20pid,rss")), STATS_MAX_MS);
+            JsonNode top = engine.ask(Request.get(path("/top?ps_args=pid,rss")), STATS_MAX_MS);
             long kibibytes = 0;
             for (JsonNode process : top.path("Processes")) {
                 kibibytes += process.path(1).asLong();
