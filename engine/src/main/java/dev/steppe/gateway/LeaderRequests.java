@@ -2,6 +2,8 @@ package dev.steppe.gateway;
 
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.transport.Link;
 import dev.steppe.transport.OfferVerdict;
 import java.util.ArrayDeque;
@@ -182,8 +184,8 @@ public final class LeaderRequests {
             return false;
         }
         int lengthBytes = codec.encode(knownTo(link, one.ask), scratch, 0);
-        String refusal = refusal(link, one.ask, lengthBytes);
-        if (!refusal.isEmpty()) {
+        Refusal refusal = refusal(link, one.ask, lengthBytes);
+        if (refusal != null) {
             one.answered.accept(new GatewayMessage.Refused(one.ask.requestId(), refusal));
             return true;
         }
@@ -195,18 +197,16 @@ public final class LeaderRequests {
         return true;
     }
 
-    private String refusal(Link link, Ask ask, int lengthBytes) {
+    private @Nullable Refusal refusal(Link link, Ask ask, int lengthBytes) {
         if (route.isServer() && link.peerVersion() == 0) {
-            return "server " + link.peer().memberId()
-                    + " leads, and its older build takes no requests from other servers: upgrade it";
+            return Refusal.of(RefusalCode.LEADER_TOO_OLD, link.peer().memberId());
         }
         if (ask instanceof GatewayMessage.FindServers && link.peerVersion() == 0) {
-            return "server " + link.peer().memberId() + " is of an older build that does not name the others";
+            return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "does not name the others");
         }
         return lengthBytes <= link.frameMaxBytes()
-                ? ""
-                : "the ask has " + lengthBytes + " bytes, and a frame takes " + link.frameMaxBytes()
-                        + ": ask for less at once";
+                ? null
+                : Refusal.of(RefusalCode.REQUEST_TOO_LARGE, lengthBytes, link.frameMaxBytes());
     }
 
     /** A link to the leader, or to a server that may know it; null if there is none now. */

@@ -2,6 +2,8 @@ package dev.steppe.gateway;
 
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.transport.Link;
 import dev.steppe.transport.LinkDown;
 import dev.steppe.transport.LinkListener;
@@ -53,9 +55,8 @@ public final class ServerListener implements LinkListener {
     @Override
     public void onUnsupported(Link link, DirectBuffer buffer, int offset, int length) {
         GatewayCodec.requestIdOf(buffer, offset, length).ifPresent(requestId -> {
-            String sentence =
-                    "server " + memberId + " is of an older build that does not know this request: upgrade it";
-            send(link, new LinkEvent.Answered(new GatewayMessage.Refused(requestId, sentence)));
+            Refusal refusal = Refusal.of(RefusalCode.PEER_TOO_OLD, memberId, "does not know this request: upgrade it");
+            send(link, new LinkEvent.Answered(new GatewayMessage.Refused(requestId, refusal)));
         });
     }
 

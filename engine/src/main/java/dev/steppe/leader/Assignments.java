@@ -43,9 +43,7 @@ final class Assignments {
             addAll(nodeId, view, assignments, delayed);
             if (assignments.size() > ASSIGNMENTS_MAX) {
                 return new Refused(
-                        requestId,
-                        "more than " + ASSIGNMENTS_MAX + " allocations are live on these " + nodeIds.size()
-                                + " nodes: name fewer nodes at once");
+                        requestId, Refusal.of(RefusalCode.TOO_MANY_ASSIGNMENTS, ASSIGNMENTS_MAX, nodeIds.size()));
             }
         }
         return new Assigned(requestId, view.index(), assignments);

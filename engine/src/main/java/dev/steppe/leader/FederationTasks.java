@@ -3,13 +3,16 @@ package dev.steppe.leader;
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.base.Invariant;
+import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.CommandTable;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Unknown;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftServer;
@@ -84,6 +87,7 @@ public final class FederationTasks {
     private volatile String absence;
 
     private long term;
+    private boolean isLeading;
     private int failureCount;
     private long failedMs;
     private long backOffMs = RESTART_MIN_MS;
@@ -121,11 +125,13 @@ public final class FederationTasks {
             state.watcherRestarted(view, output); // Not leading yet: only the failure is forgotten.
             requireAccepted(watcher.post(new WatcherMessage.Start(region, term)));
         }
+        isLeading = true;
         state.start(term, view, output);
         execute();
     }
 
     void follow(int leaderId) {
+        isLeading = false;
         state.stop(output);
         state.leaderIs(leaderId);
         waitingIntents.clear();
@@ -153,9 +159,7 @@ public final class FederationTasks {
 
     void command(GatewayMessage.CommandRollout request, Consumer<Answer> answered) {
         if (watcher != null && !watcher.takesCommands()) {
-            answered.accept(new Refused(
-                    request.requestId(),
-                    "the rollout watcher of this region takes no commands for all regions: ask each region"));
+            answered.accept(new Refused(request.requestId(), Refusal.of(RefusalCode.WATCHER_TAKES_NO_COMMANDS)));
             return;
         }
         long token = nextToken++;
@@ -179,7 +183,7 @@ public final class FederationTasks {
     void onMessage(RegionMessage message, PeerIdentity peer) {
         int memberId = (int) peer.memberId();
         if (message instanceof RegionMessage.CommandRequest request) {
-            Refusal refusal = authorizer.authorize(Principal.OTHER_REGION, request.command(), published.get());
+            Refusal refusal = refusal(request.command());
             if (refusal != null) {
                 RegionMessage answer =
                         new RegionMessage.CommandAnswer(request.id(), VerbOutcome.REFUSED, null, refusal.message());
@@ -189,6 +193,13 @@ public final class FederationTasks {
         }
         state.received(peer.region(), memberId, message, raft.logTimeMs(), output);
         execute();
+    }
+
+    /** Why another region may not have this command written; null if it may. Only the leader knows the level. */
+    private @Nullable Refusal refusal(Command command) {
+        StateView view = published.get();
+        Refusal refusal = authorizer.authorize(Principal.OTHER_REGION, command, view);
+        return refusal == null && isLeading ? CommandTable.of(command).checkLevel(command, view.level()) : refusal;
     }
 
     void onIntent(RolloutIntent intent) {
@@ -306,11 +317,15 @@ public final class FederationTasks {
             answer(
                     reported.clientToken(),
                     submission -> reported.report() == null
-                            ? new Refused(submission.requestId(), reported.refusal())
+                            ? new Refused(
+                                    submission.requestId(), Refusal.of(RefusalCode.ROLLOUT_REFUSED, reported.refusal()))
                             : new GatewayMessage.Rollout(
                                     submission.requestId(), reported.refusal(), reported.report()));
         } else if (effect instanceof Effect.Refused refused) {
-            answer(refused.clientToken(), submission -> new Refused(submission.requestId(), refused.sentence()));
+            answer(
+                    refused.clientToken(),
+                    submission -> new Refused(
+                            submission.requestId(), Refusal.of(RefusalCode.ROLLOUT_REFUSED, refused.sentence())));
         } else if (effect instanceof Effect.Unknown unknown) {
             answer(unknown.clientToken(), submission -> new Unknown(submission.requestId(), unknown.sentence()));
         }

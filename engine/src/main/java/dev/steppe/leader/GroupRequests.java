@@ -12,6 +12,8 @@ import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.gateway.GatewayMessage.NotLeader;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Unknown;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.MembershipChange;
 import dev.steppe.raft.api.ProgressStatus.FollowerProgress;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers requests about the Raft group: linearizable reads, the members, and their changes. A change that is refused
@@ -119,8 +122,8 @@ final class GroupRequests {
     /** Changes the group by one server, or transfers the leadership. */
     void change(ChangeMembers ask, Consumer<Answer> answered) {
         RaftStatus status = raft.status();
-        String refusal = refusal(ask, status.group().membership());
-        if (!refusal.isEmpty()) {
+        Refusal refusal = refusal(ask, status.group().membership());
+        if (refusal != null) {
             answered.accept(new Refused(ask.requestId(), refusal));
         } else if (isDone(ask, status)) {
             answered.accept(new Accepted(ask.requestId(), 0, -1));
@@ -131,42 +134,41 @@ final class GroupRequests {
         }
     }
 
-    private static String refusal(ChangeMembers ask, Membership membership) {
+    private static @Nullable Refusal refusal(ChangeMembers ask, Membership membership) {
         int id = ask.memberId();
         Membership.Server present = membership.find(id);
         if (ask.change() == MemberChange.ADD) {
-            String breach = breach(ask);
-            return present == null || !breach.isEmpty() || isAt(ask, present)
-                    ? breach
-                    : "member " + id + " is already in the group, at " + present.address()
-                            + ": give the new server an id that was never used";
+            Refusal invalid = checkAddress(ask);
+            return present == null || invalid != null || isAt(ask, present)
+                    ? invalid
+                    : Refusal.of(RefusalCode.MEMBER_EXISTS, id, present.address());
         }
         if (ask.change() == MemberChange.LEAD) {
             return id == 0 || membership.isVoter(id)
-                    ? ""
-                    : "member " + id + " cannot lead, as it is no voter: the group has " + membership;
+                    ? null
+                    : Refusal.of(RefusalCode.MEMBER_IS_NO_VOTER, id, membership);
         }
         if (present == null) {
-            return "member " + id + " is not in the group, which has " + membership;
+            return Refusal.of(RefusalCode.MEMBER_NOT_FOUND, id, membership);
         }
         boolean isLastVoter = membership.isVoter(id) && membership.voterCount() == 1;
         return isLastVoter && ask.change() != MemberChange.PROMOTE
-                ? "member " + id + " is the only voter: add another server and promote it first"
-                : "";
+                ? Refusal.of(RefusalCode.MEMBER_IS_ONLY_VOTER, id)
+                : null;
     }
 
     private static boolean isAt(ChangeMembers ask, Membership.Server present) {
         return present.host().equals(ask.host()) && present.port() == ask.port();
     }
 
-    /** What is wrong with the address of a new server; empty if nothing is. */
-    private static String breach(ChangeMembers ask) {
+    /** What is wrong with the address of a new server; null if nothing is. */
+    private static @Nullable Refusal checkAddress(ChangeMembers ask) {
         try {
             return new Membership.Server(ask.memberId(), 0, ask.host(), ask.port()).port() == 0
-                    ? "member " + ask.memberId() + " has no port: give the port on which it listens for Raft"
-                    : "";
+                    ? Refusal.of(RefusalCode.MEMBER_WITHOUT_PORT, ask.memberId())
+                    : null;
         } catch (IllegalArgumentException e) {
-            return "member " + ask.memberId() + " cannot be added: " + e.getMessage();
+            return Refusal.of(RefusalCode.MEMBER_INVALID, ask.memberId(), String.valueOf(e.getMessage()));
         }
     }
 
@@ -238,12 +240,12 @@ final class GroupRequests {
 
         @Override
         public void onRefused(String reason) {
-            post(answered, new Refused(ask.requestId(), reason));
+            post(answered, new Refused(ask.requestId(), Refusal.of(RefusalCode.REFUSED_BY_LOG, reason)));
         }
 
         @Override
         public void onRefusedForNow(String reason) {
-            post(this::delay, new Refused(ask.requestId(), reason));
+            post(this::delay, new Refused(ask.requestId(), Refusal.of(RefusalCode.REFUSED_BY_LOG, reason)));
         }
 
         @Override

@@ -63,7 +63,13 @@ public final class RequestValidator {
         return CommandTable.of(command).validate(command, new LeaderContext(view, registrations, valid));
     }
 
-    /** Why the heartbeat of these nodes, at least one, is refused: they never registered, or were collected since. */
+    /**
+     * Why the heartbeat of these nodes, at least one, is refused.
+     *
+     * @deprecated {@link CommandRules#notRegistered} has a code as well
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static String notRegistered(List<String> nodeIds) {
         return CommandRules.notRegistered(nodeIds).message();
     }

@@ -61,7 +61,7 @@ final class Responses {
     static Answer lost(long requestId, Proposals.Loss loss, String reason) {
         return switch (loss) {
             case NOT_LED -> new NotLeader(requestId, NOBODY);
-            case REFUSED -> new Refused(requestId, reason);
+            case REFUSED -> new Refused(requestId, Refusal.of(RefusalCode.REFUSED_BY_LOG, reason));
             case UNKNOWN -> new Unknown(requestId, reason);
         };
     }

@@ -13,10 +13,10 @@ import dev.steppe.api.StateChange;
 import dev.steppe.api.Subscription;
 import dev.steppe.base.Required;
 import dev.steppe.command.Command;
+import dev.steppe.fsm.CommandRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.leader.PendingRegistrations;
-import dev.steppe.leader.RequestValidator;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -30,6 +30,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.raft.api.Member;
@@ -111,8 +113,8 @@ final class EmbeddedEngine implements Engine {
         for (int i = 0; i < all.size(); i++) {
             String breach = NodeRules.refusal(all.subList(i, i + 1));
             if (!breach.isEmpty()) {
-                return CompletableFuture.completedFuture(
-                        new EngineAnswer.Refused("node " + i + " of " + all.size() + ": " + breach));
+                return CompletableFuture.completedFuture(new EngineAnswer.Refused(
+                        Refusal.of(RefusalCode.NODE_INVALID, "node " + i + " of " + all.size() + ": " + breach)));
             }
         }
         return registerFrom(all, 0, new EngineAnswer.Accepted(0, -1));
@@ -137,7 +139,7 @@ final class EmbeddedEngine implements Engine {
         boolean isRegistering = !leader.isRecovered() || pendingRegistrations.has(nodeId);
         return isRegistering || server.view().node(nodeId) != null
                 ? new EngineAnswer.Accepted(0, -1)
-                : new EngineAnswer.Refused(RequestValidator.notRegistered(List.of(nodeId)));
+                : new EngineAnswer.Refused(CommandRules.notRegistered(List.of(nodeId)));
     }
 
     @Override
@@ -163,15 +165,14 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<EngineAnswer> submit(Job job, long ifIndex) {
-        String refusal = "";
         if (Required.value("job", job).multiregion() != null) {
-            refusal = "job " + job.key() + " is of several regions, each with an index of its own: submit it without";
-        } else if (ifIndex < 0) {
-            refusal = "ifIndex is " + ifIndex + "; give the jobModifyIndex of the version that you have read, or 0";
+            return refused(RefusalCode.INDEX_OF_SEVERAL_REGIONS, job.key());
         }
-        return refusal.isEmpty()
-                ? submitIf(job, ifIndex)
-                : CompletableFuture.completedFuture(new EngineAnswer.Refused(refusal));
+        return ifIndex < 0 ? refused(RefusalCode.INDEX_NEGATIVE, ifIndex) : submitIf(job, ifIndex);
+    }
+
+    private static CompletableFuture<EngineAnswer> refused(RefusalCode code, Object... arguments) {
+        return CompletableFuture.completedFuture(new EngineAnswer.Refused(Refusal.of(code, arguments)));
     }
 
     @Override
@@ -268,11 +269,7 @@ final class EmbeddedEngine implements Engine {
                     return propose(command.apply(deployments.get(i).id()));
                 }
             }
-            return CompletableFuture.completedFuture(new EngineAnswer.Refused(
-                    view.job(job) == null
-                            ? "job " + job + " does not exist"
-                            : "job " + job + " has no open deployment: submit a new version, or wait until the job is"
-                                    + " settled"));
+            return refused(view.job(job) == null ? RefusalCode.JOB_NOT_FOUND : RefusalCode.JOB_NOT_DEPLOYING, job);
         });
     }
 
@@ -283,8 +280,8 @@ final class EmbeddedEngine implements Engine {
         return leader.onceCurrent(view -> {
             Allocation row = view.allocation(allocation);
             if (row == null || row.isTerminal()) {
-                return CompletableFuture.completedFuture(new EngineAnswer.Refused(
-                        "allocation " + allocation + (row == null ? " does not exist" : " has ended")));
+                return refused(
+                        row == null ? RefusalCode.ALLOCATION_NOT_FOUND : RefusalCode.ALLOCATION_TERMINAL, allocation);
             }
             return report(
                     row.nodeId(),
@@ -426,8 +423,7 @@ final class EmbeddedEngine implements Engine {
     public CompletableFuture<EngineAnswer> addMember(Member member) {
         Required.value("member", member);
         return settings.cluster() == null
-                ? CompletableFuture.completedFuture(new EngineAnswer.Refused(
-                        "this engine is alone and has no address for others: open it with EngineConfig.withCluster"))
+                ? refused(RefusalCode.ENGINE_IS_ALONE)
                 : leader.send(requestId -> new GatewayMessage.ChangeMembers(
                         requestId, MemberChange.ADD, member.id(), member.host(), member.port()));
     }

@@ -10,6 +10,8 @@ import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.RegionMessageCodec;
@@ -152,16 +154,16 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         return PeerPolicy.member(memberId, regionPolicy);
     }
 
-    /** Answers a client; an answer too large for a frame becomes a refusal with a sentence. On the leader agent. */
+    /** Answers a client; an answer too large for a frame becomes a refusal. On the leader agent. */
     private void answer(Link link, GatewayMessage.Answer answer) {
         if (failStop.isStopped()) {
             return;
         }
         int lengthBytes = gateway.encode(answer, link.peerLevel(), scratch, 0);
         if (lengthBytes > link.frameMaxBytes()) {
-            String sentence = "the answer has " + lengthBytes + " bytes, and a frame takes " + link.frameMaxBytes()
-                    + ": request less at once";
-            lengthBytes = gateway.encode(new GatewayMessage.Refused(answer.requestId(), sentence), scratch, 0);
+            Refusal refusal = Refusal.of(RefusalCode.RESPONSE_TOO_LARGE, lengthBytes, link.frameMaxBytes());
+            lengthBytes = gateway.encode(
+                    new GatewayMessage.Refused(answer.requestId(), refusal), link.peerLevel(), scratch, 0);
         }
         if (link.offer(scratch, 0, lengthBytes) != OfferVerdict.SENT) {
             link.close(); // The peer does not read: a new link starts clean.

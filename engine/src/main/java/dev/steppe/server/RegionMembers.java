@@ -3,6 +3,8 @@ package dev.steppe.server;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.LeaderRequests;
 import dev.steppe.leader.MemberLinks;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.raft.quorum.Membership;
@@ -85,10 +87,7 @@ record RegionMembers(
     @Override
     public GatewayMessage.Answer unreachable(long requestId) {
         return links == null
-                ? new GatewayMessage.Refused(
-                        requestId,
-                        "this server does not lead and has no address for requests of other servers: set the lanes of"
-                                + " its ServerConfig")
+                ? new GatewayMessage.Refused(requestId, Refusal.of(RefusalCode.NO_LANES))
                 : new GatewayMessage.Busy(requestId);
     }
 }

@@ -103,6 +103,12 @@ public enum RefusalCode {
             Category.INVALID_JOB,
             "ParameterizedJob is set in only one of the old and new job; the kind of an existing job"
                     + " cannot change: purge job {job} first"),
+    INDEX_OF_SEVERAL_REGIONS(
+            Category.INVALID_REQUEST,
+            "job {job} is of several regions, each with an index of its own: submit it without"),
+    INDEX_NEGATIVE(
+            Category.INVALID_REQUEST,
+            "ifIndex is {index}; give the jobModifyIndex of the version that you have read, or 0"),
     JOB_INDEX_CONFLICT(
             Category.INDEX_CONFLICT,
             "job {job} was read at check index {given}, and is now at {current}; read it again"),
@@ -128,6 +134,11 @@ public enum RefusalCode {
             Category.NOT_FOUND,
             "allocation {allocation} or its version of the job does not exist any more: request the assignments of the"
                     + " node again"),
+    TOO_MANY_ASSIGNMENTS(
+            Category.INVALID_REQUEST,
+            "more than {limit} allocations are live on these {count} nodes: name fewer nodes at once"),
+    ALLOCATION_NOT_FOUND(Category.NOT_FOUND, "allocation {allocation} does not exist"),
+    ALLOCATION_TERMINAL(Category.WRONG_STATE, "allocation {allocation} has ended"),
     ALLOCATION_UNKNOWN(Category.NOT_FOUND, "allocation {allocation} does not exist; nothing was changed"),
     ALLOCATIONS_UNKNOWN(
             Category.NOT_FOUND, "allocation {allocation} and {others} more do not exist; nothing was changed"),
@@ -152,6 +163,14 @@ public enum RefusalCode {
     VERB_NOT_FOR_OPERATORS(
             Category.INVALID_REQUEST,
             "an operator may fail an open deployment, or unblock one of a rollout, not {verb}"),
+    /** The reason is that of the rollout watcher, which is a plugin, or of the region that it names. */
+    ROLLOUT_REFUSED(Category.WRONG_STATE, "{reason}"),
+    WATCHER_TAKES_NO_COMMANDS(
+            Category.WRONG_STATE,
+            "the rollout watcher of this region takes no commands for all regions: ask each region"),
+    JOB_NOT_DEPLOYING(
+            Category.WRONG_STATE,
+            "job {job} has no open deployment: submit a new version, or wait until the job is settled"),
     ROLLOUT_NOT_MOVED(Category.WRONG_STATE, "the rollout cannot be moved: {reason}"),
     ROLLOUT_NOT_FOUND(Category.NOT_FOUND, "rollout {rollout} of job {job} is not here"),
     STAGED_JOB_OF_ONE_REGION(
@@ -192,6 +211,34 @@ public enum RefusalCode {
     VOLUME_KIND_CHANGED(Category.WRONG_STATE, "volume {volume} is a {kind} volume and cannot become another kind"),
     VOLUME_NOT_FOUND(Category.NOT_FOUND, "volume {volume} does not exist"),
     VOLUME_IN_USE(Category.WRONG_STATE, "volume {volume} is used by allocation {allocation}; stop its job first"),
+
+    // Servers and links
+    MEMBER_EXISTS(
+            Category.WRONG_STATE,
+            "member {member} is already in the group, at {address}: give the new server an id that was never used"),
+    MEMBER_NOT_FOUND(Category.NOT_FOUND, "member {member} is not in the group, which has {group}"),
+    MEMBER_IS_NO_VOTER(Category.WRONG_STATE, "member {member} cannot lead, as it is no voter: the group has {group}"),
+    MEMBER_IS_ONLY_VOTER(
+            Category.WRONG_STATE, "member {member} is the only voter: add another server and promote it first"),
+    MEMBER_WITHOUT_PORT(
+            Category.INVALID_REQUEST, "member {member} has no port: give the port on which it listens for Raft"),
+    MEMBER_INVALID(Category.INVALID_REQUEST, "member {member} cannot be added: {violation}"),
+    REFUSED_BY_LOG(Category.WRONG_STATE, "{reason}"),
+    ENGINE_IS_ALONE(
+            Category.WRONG_STATE,
+            "this engine is alone and has no address for others: open it with EngineConfig.withCluster"),
+    NO_LANES(
+            Category.WRONG_STATE,
+            "this server does not lead and has no address for requests of other servers: set the lanes of"
+                    + " its ServerConfig"),
+    PEER_TOO_OLD(Category.WRONG_STATE, "server {member} is of an older build that {limitation}"),
+    LEADER_TOO_OLD(
+            Category.WRONG_STATE,
+            "server {member} leads, and its older build takes no requests from other servers: upgrade it"),
+    REQUEST_TOO_LARGE(
+            Category.INVALID_REQUEST, "the ask has {bytes} bytes, and a frame takes {limit}: ask for less at once"),
+    RESPONSE_TOO_LARGE(
+            Category.INVALID_REQUEST, "the answer has {bytes} bytes, and a frame takes {limit}: request less at once"),
 
     // Key-values
     KEY_INVALID(Category.INVALID_REQUEST, "{violation}");

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of allocations. */
 final class AllocationRoutes {
-    private static final int ERROR = 500;
+    private static final int NOT_FOUND = 404;
     private static final String NO_ALLOCATION = "alloc not found";
 
     private AllocationRoutes() {}
@@ -101,7 +101,7 @@ final class AllocationRoutes {
     private static CompletionStage<Written> stop(Call call) {
         Allocation row = named(call, call.region().feed().state());
         if (row == null) {
-            throw new RequestRefused(ERROR, NO_ALLOCATION);
+            throw new RequestRefused(NOT_FOUND, "allocation not found");
         }
         History.Transition migrate = new History.Transition(
                 true,

@@ -114,6 +114,7 @@ final class NomadRefusalsTest {
             deployment/fail/ENDED      | {}               | 500 | can't fail terminal deployment
             deployment/promote/CANARY  | {"All": true}    | 500 | Task group "g" has 0/1 healthy allocations
             node/UNKNOWN/drain | {"DrainSpec": {"Deadline": 1000000000}} | 500 | node not found
+            allocation/UNKNOWN/stop | {} | 404 | allocation not found
             """)
     void refusesAsNomadDoes(String path, String body, int status, String words) throws Exception {
         String named =
