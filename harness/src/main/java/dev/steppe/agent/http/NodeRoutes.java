@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of nodes. */
 final class NodeRoutes {
-    private static final int BAD_REQUEST = 400;
     private static final int ERROR = 500;
     private static final String NO_NODE = "node not found";
 
@@ -239,12 +238,24 @@ final class NodeRoutes {
     }
 
     private static CompletionStage<Written> setEligibility(Call call) {
-        List<String> nodeIds = List.of(existing(call).node().id());
-        Eligibility wanted = switch (call.json().path("Eligibility").asText()) {
+        NodeRow row = existing(call);
+        String text = call.json().path("Eligibility").asText();
+        Eligibility wanted = switch (text) {
             case "eligible" -> Eligibility.ELIGIBLE;
             case "ineligible" -> Eligibility.INELIGIBLE;
-            default -> throw new RequestRefused(BAD_REQUEST, "Eligibility must be eligible or ineligible");
+            default ->
+                throw new RequestRefused(
+                        ERROR, "invalid scheduling eligibility \"" + text + "\": write eligible or ineligible");
         };
-        return propose(call, new Command.SetEligibility(nodeIds, wanted));
+        // The command would end a drain, which only the route of drains may do. A draining node is ineligible already.
+        boolean isDraining = row.eligibility() == Eligibility.DRAINING;
+        if (isDraining && wanted == Eligibility.ELIGIBLE) {
+            throw new RequestRefused(
+                    ERROR, "can not set node's scheduling eligibility to eligible while it is draining");
+        }
+        return propose(
+                call,
+                new Command.SetEligibility(
+                        isDraining ? List.of() : List.of(row.node().id()), wanted));
     }
 }

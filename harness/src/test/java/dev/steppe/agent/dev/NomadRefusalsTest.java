@@ -141,6 +141,24 @@ final class NomadRefusalsTest {
     }
 
     @Test
+    void eligibilityDoesNotEndADrain() throws Exception {
+        JsonNode allocations = client.await("/v1/job/sys/allocations", rows -> !rows.isEmpty());
+        String node = "/v1/node/" + allocations.at("/0/NodeID").asText();
+        // Without planning no allocation leaves, so the drain stays open.
+        client.write("/v1/operator/scheduler/configuration", "{\"PauseEvalBroker\": true}");
+        try {
+            client.write(node + "/drain", "{\"DrainSpec\": {\"Deadline\": 0}}");
+            Reply reply = client.send("PUT", node + "/eligibility", "{\"Eligibility\": \"eligible\"}");
+            assertRefused(500, "can not set node's scheduling eligibility to eligible while it is draining", reply);
+            client.write(node + "/eligibility", "{\"Eligibility\": \"ineligible\"}");
+            assertTrue(client.read(node).path("Drain").asBoolean());
+        } finally {
+            client.write(node + "/drain", "{\"DrainSpec\": null, \"MarkEligible\": true}");
+            client.write("/v1/operator/scheduler/configuration", "{\"PauseEvalBroker\": false}");
+        }
+    }
+
+    @Test
     void namesADeploymentByItsPublicId() throws Exception {
         Reply reply = client.send("PUT", "/v1/job/c/scale", "{\"Target\": {\"Group\": \"g\"}, \"Count\": 2}");
         assertRefused(400, "deployment " + canary + " of job", reply);
