@@ -21,6 +21,7 @@ import dev.steppe.keyvalue.JobSource;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Opaque;
@@ -32,14 +33,8 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.StateView;
-import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +42,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Routes that submit, plan, change and stop jobs. */
+/** Routes that submit, plan and change jobs. */
 final class JobWrites {
     private static final int BAD_REQUEST = 400;
     private static final int ERROR = 500;
@@ -55,7 +50,7 @@ final class JobWrites {
     private static final long START_WAIT_SECONDS = 2;
     private static final int ATTEMPTS_MAX = 16;
 
-    private static final Field JOB_ID = Field.ofPath("JobID", "job");
+    static final Field JOB_ID = Field.ofPath("JobID", "job");
     static final Field POLICY_OVERRIDE = Field.warned("PolicyOverride", "Steppe has no Sentinel policies");
     /** Of every request that {@link JobRequest} reads. */
     private static final List<Field> JOB_FIELDS =
@@ -70,6 +65,7 @@ final class JobWrites {
             Field.flag("EnforceIndex"),
             Field.number("JobModifyIndex"),
             Field.object("CheckIndexes"),
+            Field.number("EvalPriority"),
             Field.object(
                     "Submission",
                     Field.text("Source"),
@@ -90,7 +86,14 @@ final class JobWrites {
     }
 
     List<Route> routes() {
-        return Stream.concat(submissions().stream(), changes().stream()).toList();
+        return Stream.of(
+                        submissions(),
+                        changes(),
+                        List.of(JobStopRoute.route()),
+                        new ChildRoutes(wallClock).routes(),
+                        new TagRoutes(wallClock).routes())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private List<Route> submissions() {
@@ -124,8 +127,6 @@ final class JobWrites {
 
     private List<Route> changes() {
         return List.of(
-                Route.write("DELETE", "/v1/job/{job}", "stops a job", "JobWritten", this::stop)
-                        .with("purge", "global", "eval_priority", "no_shutdown_delay"),
                 Route.write(
                                 "PUT",
                                 "/v1/job/{job}/revert",
@@ -141,24 +142,7 @@ final class JobWrites {
                                 JobWrites::stable)
                         .reading(JOB_ID, Field.number("JobVersion"), Field.flag("Stable")),
                 Route.write("PUT", "/v1/job/{job}/evaluate", "evaluates a job now", "JobWritten", this::evaluate)
-                        .reading(JOB_ID, Field.object("EvalOptions", Field.flag("ForceReschedule"))),
-                Route.write(
-                                "PUT",
-                                "/v1/job/{job}/dispatch",
-                                "starts a child of a parameterized job, once for each idempotency_token",
-                                "JobDispatched",
-                                this::dispatch)
-                        .reading(JOB_ID, Field.object("Meta"), Field.text("Payload"), Field.text("IdPrefixTemplate"))
-                        .with("idempotency_token"),
-                Route.write(
-                        "PUT",
-                        "/v1/job/{job}/periodic/force",
-                        "starts a child of a periodic job now",
-                        "JobWritten",
-                        this::launch),
-                Route.write("PUT", "/v1/job/{job}/versions/{tag}/tag", "names a version", "VersionTag", this::tag)
-                        .reading(Field.number("Version"), Field.text("Description")),
-                Route.write("DELETE", "/v1/job/{job}/versions/{tag}/tag", "removes a name", "VersionTag", this::untag));
+                        .reading(JOB_ID, Field.object("EvalOptions", Field.flag("ForceReschedule"))));
     }
 
     /** What the body asks for, and the region that is to do it. */
@@ -167,9 +151,10 @@ final class JobWrites {
             long checkIndex,
             SortedMap<String, Long> checkIndexes,
             Region region,
-            @Nullable JobSource source) {
+            @Nullable JobSource source,
+            int evalPriority) {
         Submitted with(Job newJob, long newCheckIndex) {
-            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source);
+            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority);
         }
     }
 
@@ -192,13 +177,29 @@ final class JobWrites {
             throw new RequestRefused(BAD_REQUEST, "Job ID does not match name");
         }
         Region region = region(call, request.region(), job.multiregion());
+        JobRequest.Origin origin = request.origin();
+        if (origin != null) {
+            job = RegionalCopy.submissionOf(job, origin, call.regions());
+        }
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
         return new Submitted(
                 stored == null ? job : StoredSpelling.of(job, stored.spec()),
                 request.checkIndex(),
                 request.checkIndexes(),
                 region,
-                request.source());
+                request.source(),
+                evalPriority(call, job));
+    }
+
+    /** A rollout creates the evaluations of a job of several regions, each when its region starts. */
+    private static int evalPriority(Call call, Job job) {
+        int priority =
+                priority("EvalPriority", call.options().path("EvalPriority").asLong());
+        if (priority != 0 && job.multiregion() != null) {
+            throw new RequestRefused(
+                    BAD_REQUEST, "EvalPriority is not supported for a job of several regions: set the job's priority");
+        }
+        return priority;
     }
 
     /**
@@ -223,7 +224,12 @@ final class JobWrites {
 
     private CompletionStage<Written> submit(Call call) {
         Submitted submitted = submitted(call);
-        Preservation preservation = preservation(call.options());
+        JsonNode options = call.options();
+        if (options.path("JobModifyIndex").asLong() != 0 && submitted.checkIndex() == Command.ANY_INDEX) {
+            throw new RequestRefused(
+                    BAD_REQUEST, "JobModifyIndex is checked only with EnforceIndex: set both, or neither");
+        }
+        Preservation preservation = preservation(options);
         return preservation.isEmpty()
                 ? submit(submitted)
                 : submitted
@@ -264,14 +270,25 @@ final class JobWrites {
         return register(
                 region,
                 job,
-                (requestId, source) -> submitted.checkIndexes().isEmpty()
-                        ? new GatewayMessage.Submit(
-                                requestId, job, submitted.checkIndex(), wallClock.getAsLong(), source)
-                        : new GatewayMessage.SubmitRollout(
-                                requestId, job, submitted.checkIndexes(), false, wallClock.getAsLong(), source),
+                (requestId, source) -> message(submitted, requestId, source),
                 submitted.source() == null
                         ? Opaque.NONE
                         : JobSource.TABLE.values().encode(submitted.source()));
+    }
+
+    private GatewayMessage.Ask message(Submitted submitted, long requestId, Opaque source) {
+        Job job = submitted.job();
+        long nowMs = wallClock.getAsLong();
+        if (!submitted.checkIndexes().isEmpty()) {
+            return new GatewayMessage.SubmitRollout(requestId, job, submitted.checkIndexes(), false, nowMs, source);
+        }
+        if (submitted.evalPriority() == 0) {
+            return new GatewayMessage.Submit(requestId, job, submitted.checkIndex(), nowMs, source);
+        }
+        Command.SubmitWithSource submission =
+                new Command.SubmitWithSource(new Command.SubmitJob(job, submitted.checkIndex(), nowMs), source);
+        return new GatewayMessage.Propose(
+                requestId, new Command.SubmitWithPriority(submission, submitted.evalPriority()));
     }
 
     /** Builds the request that submits a job. */
@@ -336,6 +353,15 @@ final class JobWrites {
         return 0;
     }
 
+    /** The priority that {@code name} of a request sets; 0 = that of the job. */
+    static int priority(String name, long value) {
+        if (value < 0 || value > JobRules.PRIORITY_MAX) {
+            throw new RequestRefused(
+                    BAD_REQUEST, name + " must be between " + JobRules.PRIORITY_MIN + " and " + JobRules.PRIORITY_MAX);
+        }
+        return (int) value;
+    }
+
     /** No evaluation was created. */
     static Written unchanged(long jobModifyIndex, long index) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
@@ -343,11 +369,11 @@ final class JobWrites {
         return new Written(index, node.put("Warnings", "").put("Index", index));
     }
 
-    private static Written written(Region region, JobKey key, Done done, long evaluation) {
+    static Written written(Region region, JobKey key, Done done, long evaluation) {
         return new Written(Math.max(1, done.index()), outcome(region, key, done, evaluation));
     }
 
-    private static ObjectNode outcome(Region region, JobKey key, Done done, long evaluation) {
+    static ObjectNode outcome(Region region, JobKey key, Done done, long evaluation) {
         JobVersion row = new JobWriter(done.state().rows()).newest(key);
         long index = Math.max(done.index(), 1);
         ObjectNode node = JsonNodeFactory.instance.objectNode();
@@ -409,57 +435,6 @@ final class JobWrites {
         return CompletableFuture.completedFuture(new Written(0, node));
     }
 
-    private CompletionStage<Written> stop(Call call) {
-        JobKey key = call.job();
-        RegionState state = call.region().feed().state();
-        JobVersion row = new JobWriter(state.rows()).newest(key);
-        if (row == null) {
-            return CompletableFuture.completedFuture(
-                    unchanged(0, Math.max(1, state.view().index())));
-        }
-        int priority = (int) Math.min(100, call.query().number("eval_priority", 0, "Invalid eval_priority"));
-        Command command = call.query().flag("purge") ? new Command.PurgeJob(key, priority) : new Command.StopJob(key);
-        Multiregion multiregion = row.spec().multiregion();
-        CompletionStage<Done> stopped = call.region().propose(command);
-        if (multiregion != null && call.query().flag("global")) {
-            stopped = stopped.thenCombine(stopElsewhere(call, multiregion, command), (done, others) -> done);
-        }
-        return stopped.thenApply(done -> written(call.region(), key, done, done.evaluationOf(key)));
-    }
-
-    /** Stops the job in the other regions that have it. */
-    private static CompletionStage<List<Done>> stopElsewhere(Call call, Multiregion multiregion, Command command) {
-        CompletionStage<List<Done>> all = CompletableFuture.completedFuture(new ArrayList<>());
-        for (String name : multiregion.regionNames()) {
-            if (!call.regions().remoteAddress(name).isEmpty()) {
-                all = all.thenCombine(stopRemotely(call, name), (done, unused) -> done);
-            } else if (!name.equals(call.region().name())) {
-                Region other = call.regions().named(name);
-                boolean isThere = new JobWriter(other.feed().state().rows()).newest(call.job()) != null;
-                all = isThere
-                        ? all.thenCombine(other.propose(command), (done, next) -> {
-                            done.add(next);
-                            return done;
-                        })
-                        : all;
-            }
-        }
-        return all;
-    }
-
-    /** Stops the job in a region that another agent serves. */
-    private static CompletionStage<Void> stopRemotely(Call call, String region) {
-        String path = "/v1/job/" + encoded(call.path("job")) + "?region=" + region + "&namespace="
-                + encoded(call.query().namespace()) + "&purge=" + call.query().flag("purge");
-        return call.regions().change(region, "DELETE", path).exceptionally(fault -> {
-            throw new RequestRefused(ERROR, "region " + region + " goes on: " + fault.getMessage());
-        });
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-    }
-
     private CompletionStage<Written> revert(Call call) {
         JsonNode body = call.json();
         long version = body.path("JobVersion").asLong(-1);
@@ -472,7 +447,8 @@ final class JobWrites {
         if (current.spec().multiregion() != null) {
             return new RolloutRoutes(wallClock).revert(call, version);
         }
-        return propose(call, new Command.RevertJob(call.job(), version, Command.ANY_INDEX, wallClock.getAsLong()));
+        long checkIndex = prior.isNumber() ? current.indexes().jobModifyIndex() : Command.ANY_INDEX;
+        return propose(call, new Command.RevertJob(call.job(), version, checkIndex, wallClock.getAsLong()));
     }
 
     /** The current version of the job that the path names. */
@@ -503,95 +479,5 @@ final class JobWrites {
         boolean isForced =
                 call.optionalJson().path("EvalOptions").path("ForceReschedule").asBoolean();
         return propose(call, new Command.EvaluateJob(call.job(), isForced));
-    }
-
-    private CompletionStage<Written> dispatch(Call call) {
-        JsonNode body = call.optionalJson();
-        TreeMap<String, String> meta = new TreeMap<>();
-        body.path("Meta")
-                .properties()
-                .forEach(one -> meta.put(one.getKey(), one.getValue().asText()));
-        Command.DispatchJob command =
-                new Command.DispatchJob(call.job(), meta, Opaque.of(payload(body)), wallClock.getAsLong());
-        String name = childName(call, body, command.submitTimeMs());
-        Command.DispatchNamed named = new Command.DispatchNamed(command, name);
-        return call.region().propose(name.isEmpty() ? command : named).thenApply(done -> {
-            JobKey child = name.isEmpty() ? command.childAt(done.index()) : named.child();
-            JobVersion row = done.state().view().job(child);
-            ObjectNode node = outcome(call.region(), child, done, done.evaluationOf(child));
-            node.put("DispatchedJobID", child.id());
-            node.put(
-                    "JobCreateIndex", row == null ? done.index() : row.indexes().createIndex());
-            return new Written(done.index(), node);
-        });
-    }
-
-    /** Equal requests with a token name the same child, so that it starts once; empty = any name. */
-    private static String childName(Call call, JsonNode body, long timeMs) {
-        String prefix = body.path("IdPrefixTemplate").asText("");
-        String token = call.query().text("idempotency_token");
-        String start = prefix.isEmpty() ? "" : Description.plain("IdPrefixTemplate", prefix) + "-";
-        if (!token.isEmpty()) {
-            return start + UUID.nameUUIDFromBytes(token.getBytes(StandardCharsets.UTF_8));
-        }
-        return prefix.isEmpty()
-                ? ""
-                : start + timeMs / 1_000 + "-" + UUID.randomUUID().toString().substring(0, 8);
-    }
-
-    private static byte[] payload(JsonNode body) {
-        try {
-            JsonNode payload = body.path("Payload");
-            return payload.isTextual() ? payload.binaryValue() : new byte[0];
-        } catch (IOException e) {
-            throw new RequestRefused(BAD_REQUEST, "Payload is not in base64");
-        }
-    }
-
-    private CompletionStage<Written> launch(Call call) {
-        existing(call, Operation.OTHER);
-        long launchMs = wallClock.getAsLong();
-        JobKey child = new JobKey(call.job().namespace(), call.job().id() + "/periodic-" + launchMs / 1_000);
-        return call.region()
-                .propose(new Command.LaunchPeriodic(call.job(), launchMs))
-                .thenApply(done -> {
-                    if (done.state().view().job(child) == null) {
-                        throw new RequestRefused(
-                                ERROR, "another child of " + call.job().id() + " runs, and it prohibits overlap");
-                    }
-                    return written(call.region(), child, done, done.evaluationOf(child));
-                });
-    }
-
-    private CompletionStage<Written> tag(Call call) {
-        JsonNode body = call.optionalJson();
-        long version = body.path("Version").isNumber()
-                ? body.path("Version").asLong()
-                : existing(call, Operation.TAG).version();
-        return tagged(call, version, call.path("tag"));
-    }
-
-    private CompletionStage<Written> untag(Call call) {
-        for (JobVersion row : call.region().feed().state().view().jobVersions(call.job())) {
-            if (row.tag().equals(call.path("tag"))) {
-                return tagged(call, row.version(), "");
-            }
-        }
-        throw new RequestRefused(
-                ERROR,
-                "tag \"" + call.path("tag") + "\" not found on job \""
-                        + call.job().id() + "\"");
-    }
-
-    private static CompletionStage<Written> tagged(Call call, long version, String tag) {
-        return call.region()
-                .propose(new Command.TagVersion(call.job(), version, tag))
-                .thenApply(done -> new Written(
-                        done.index(),
-                        JsonNodeFactory.instance
-                                .objectNode()
-                                .put("Name", tag)
-                                .put("Description", "")
-                                .put("TaggedTime", 0)));
     }
 }

@@ -45,19 +45,30 @@ final class RefusalResponses {
             if (command instanceof Command.PauseDeployment pause) {
                 return pause.paused() ? PAUSE : RESUME;
             }
-            return BY_COMMAND.getOrDefault(command.getClass(), OTHER);
+            Command owner = command instanceof Command.WithKeyValues combined ? combined.command() : command;
+            return BY_COMMAND.getOrDefault(owner.getClass(), OTHER);
         }
     }
 
     private static final Map<Class<?>, Operation> BY_COMMAND = Map.of(
-            Command.ScaleGroup.class, Operation.SCALE,
-            Command.ScaleWithEvent.class, Operation.SCALE,
-            Command.RevertJob.class, Operation.REVERT,
-            Command.MarkVersion.class, Operation.MARK_STABLE,
-            Command.TagVersion.class, Operation.TAG,
-            Command.DispatchJob.class, Operation.DISPATCH,
-            Command.DispatchNamed.class, Operation.DISPATCH,
-            Command.PromoteDeployment.class, Operation.PROMOTE);
+            Command.ScaleGroup.class,
+            Operation.SCALE,
+            Command.ScaleWithEvent.class,
+            Operation.SCALE,
+            Command.RevertJob.class,
+            Operation.REVERT,
+            Command.MarkVersion.class,
+            Operation.MARK_STABLE,
+            Command.TagVersion.class,
+            Operation.TAG,
+            Command.DispatchJob.class,
+            Operation.DISPATCH,
+            Command.DispatchNamed.class,
+            Operation.DISPATCH,
+            Command.DispatchWithPriority.class,
+            Operation.DISPATCH,
+            Command.PromoteDeployment.class,
+            Operation.PROMOTE);
 
     private final Refusal refusal;
     private final Operation operation;

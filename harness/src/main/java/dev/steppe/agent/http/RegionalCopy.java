@@ -1,7 +1,10 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.agent.api.JobWriter;
+import dev.steppe.agent.json.JobRequest;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
 import dev.steppe.model.job.TaskGroup;
@@ -49,15 +52,27 @@ final class RegionalCopy {
         }
     }
 
-    /**
-     * The submission that leaves every region its own values; {@code read} itself unless it lists {@code region}.
-     *
-     * @param stored the copy that was read; null if the region no longer has it
-     */
-    static Job submissionOf(Job read, String region, @Nullable Job stored) {
+    /** The submission that leaves every region its own values; {@code read} itself unless it lists its origin. */
+    static Job submissionOf(Job read, JobRequest.Origin origin, Regions reachable) {
         Multiregion regions = read.multiregion();
-        RegionSpec block = blockOf(read, region);
-        return regions == null || block == null ? read : new RegionalCopy(read, regions, block, stored).submission();
+        RegionSpec block = blockOf(read, origin.region());
+        if (regions == null || block == null) {
+            return read;
+        }
+        if (!reachable.has(origin.region())) {
+            throw new RequestRefused(
+                    BAD_REQUEST,
+                    "job " + read.key().id() + " was read from region " + origin.region()
+                            + " and has its counts: submit it to that region");
+        }
+        Job stored = new JobWriter(
+                        reachable.named(origin.region()).feed().state().rows())
+                .versions(read.key()).stream()
+                        .filter(row -> row.version() <= origin.version())
+                        .map(JobVersion::spec)
+                        .findFirst()
+                        .orElse(null);
+        return new RegionalCopy(read, regions, block, stored).submission();
     }
 
     private static @Nullable RegionSpec blockOf(Job job, String region) {

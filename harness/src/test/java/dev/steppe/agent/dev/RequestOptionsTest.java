@@ -216,4 +216,88 @@ final class RequestOptionsTest {
         client.write(restart, json("{'AllTasks': false}"));
         Eventually.equal("before\nmain\nbefore\nmain\nmain\n", () -> Files.readString(trace));
     }
+
+    private static int priorityOfEvaluation(JsonNode written) throws Exception {
+        return client.read("/v1/evaluation/" + written.path("EvalID").asText())
+                .path("Priority")
+                .asInt();
+    }
+
+    @Test
+    void givesAnEvaluationThePriorityOfItsRequest() throws Exception {
+        assertEquals(
+                70, priorityOfEvaluation(client.write("/v1/jobs", unplaced("urgent", 1, 32, "'EvalPriority': 70,"))));
+        assertEquals(60, priorityOfEvaluation(client.done("DELETE", "/v1/job/urgent?eval_priority=60", "")));
+        assertEquals(50, client.read("/v1/job/urgent").path("Priority").asInt());
+        assertEquals(
+                "400 eval_priority must be between 1 and 100",
+                refusal("DELETE", "/v1/job/urgent?eval_priority=101", ""));
+    }
+
+    @Test
+    void dispatchesAChildWithAPriorityOfItsOwn() throws Exception {
+        client.write(
+                "/v1/jobs",
+                unplaced("parent", 1, 32, "")
+                        .replace("\"Type\"", json("'ParameterizedJob': {'Payload': 'optional'}, 'Type'")));
+        for (String query : List.of("", "?idempotency_token=once")) {
+            JsonNode written = client.write("/v1/job/parent/dispatch" + query, json("{'Priority': 70}"));
+            assertEquals(
+                    70,
+                    client.read("/v1/job/" + written.path("DispatchedJobID").asText())
+                            .path("Priority")
+                            .asInt());
+            assertEquals(70, priorityOfEvaluation(written));
+        }
+    }
+
+    @Test
+    void keepsTheDescriptionOfATag() throws Exception {
+        client.write("/v1/jobs", unplaced("tagged", 1, 32, ""));
+        String path = "/v1/job/tagged/versions/golden/tag";
+        JsonNode written = client.write(path, json("{'Description': 'first'}"));
+        assertEquals("first", written.path("Description").asText());
+        assertTrue(written.path("TaggedTime").asLong() > 0);
+        assertEquals(written, client.read("/v1/job/tagged").path("VersionTag"));
+        client.done("DELETE", path, "");
+        assertTrue(client.read("/v1/job/tagged").path("VersionTag").isNull());
+    }
+
+    /** Runs an allocation whose group and task would each delay its stop by an hour. */
+    private static String runLingering(String id) throws Exception {
+        String delay = "'ShutdownDelay': 3600000000000,";
+        return run(id, delay, task("t", "exec sleep 600", delay));
+    }
+
+    private static void awaitEnd(String allocation) throws Exception {
+        client.await(
+                "/v1/allocation/" + allocation,
+                row -> row.path("ClientStatus").asText().equals("complete"));
+    }
+
+    @Test
+    void stopsAnAllocationAndAJobWithoutTheirShutdownDelays() throws Exception {
+        String first = runLingering("lingering");
+        client.write("/v1/allocation/" + first + "/stop?no_shutdown_delay=true", "");
+        awaitEnd(first);
+        JsonNode second = client.await(
+                        "/v1/job/lingering/allocations",
+                        rows -> rows.at("/0/ClientStatus").asText().equals("running"))
+                .path(0);
+        assertFalse(second.at("/DesiredTransition/NoShutdownDelay").asBoolean(), "a replacement has its delays");
+        client.done("DELETE", "/v1/job/lingering?no_shutdown_delay=true&purge=true", "");
+        awaitEnd(second.path("ID").asText());
+    }
+
+    @Test
+    void cutsShortTheShutdownDelayOfAJobThatIsStoppedAgain() throws Exception {
+        String id = runLingering("patient");
+        client.done("DELETE", "/v1/job/patient", "");
+        JsonNode stopping = client.await(
+                "/v1/allocation/" + id,
+                row -> row.path("DesiredStatus").asText().equals("stop"));
+        assertEquals("running", stopping.path("ClientStatus").asText());
+        client.done("DELETE", "/v1/job/patient?no_shutdown_delay=true", "");
+        awaitEnd(id);
+    }
 }

@@ -12,8 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -23,6 +28,7 @@ final class RouteInputsTest {
     private static final Path RECORDINGS =
             Path.of(System.getProperty("steppe.recordings", "../../shared/nomad-cli/recordings"));
 
+    private static final Path SOURCES = Path.of("src/main/java/dev/steppe/agent");
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private static RouteTable table;
@@ -120,5 +126,59 @@ final class RouteInputsTest {
             }
         }
         assertEquals(Set.of(), misleading);
+    }
+
+    /** A declaration alone would let an input pass the check, and drop it all the same. */
+    @Test
+    void readsEveryInputThatARouteDeclares() throws IOException {
+        Map<String, String> sources = new TreeMap<>();
+        for (Path file : files(SOURCES, ".java")) {
+            sources.put(file.getFileName().toString().replace(".java", ""), Files.readString(file));
+        }
+        Set<String> unread = new TreeSet<>();
+        for (Route route : table.routes()) {
+            List<String> names = Stream.concat(
+                            route.inputs().parameters().stream(),
+                            namesToRead(route.inputs().fields()))
+                    .toList();
+            String handler = names.isEmpty() ? "" : handlerOf(route, sources);
+            names.stream()
+                    .filter(name -> !handler.contains('"' + name + '"'))
+                    .forEach(name -> unread.add(route.method() + " " + route.path() + " " + name));
+        }
+        assertEquals(Set.of(), unread);
+    }
+
+    private static Stream<String> namesToRead(List<Field> fields) {
+        return fields.stream()
+                .filter(field -> field.use() == Field.Use.READ)
+                .flatMap(field -> Stream.concat(Stream.of(field.name()), namesToRead(field.fields())));
+    }
+
+    /**
+     * The source of the class whose function answers the route, and of the helpers that it reaches in two steps,
+     * without the names in declarations and in responses.
+     */
+    private static String handlerOf(Route route, Map<String, String> sources) {
+        Matcher function =
+                Pattern.compile("(\\w+)\\$\\$Lambda").matcher(route.endpoint().toString());
+        assertTrue(function.find(), route.path());
+        Set<String> classes = new TreeSet<>(Set.of(function.group(1)));
+        for (int step = 0; step < 2; step++) {
+            String text = classes.stream().map(sources::get).collect(Collectors.joining());
+            Set<String> words = Set.copyOf(List.of(text.split("\\W+")));
+            sources.forEach((name, source) -> {
+                if (words.contains(name) && !source.matches("(?s).*Route>? routes?\\(.*") && !name.endsWith("Writer")) {
+                    classes.add(name);
+                }
+            });
+        }
+        return classes.stream()
+                .map(sources::get)
+                .collect(Collectors.joining())
+                .replaceAll("Field\\.[a-z]+\\(\\s*\"\\w+\"", "")
+                .replaceAll("\\.with\\([^()]*\\)", "")
+                .replaceAll("List\\.of\\([^()]*\\),\\s*\"[\\w\\[\\]]*\",\\s*new Route", "")
+                .replaceAll("\\.(put|set|putNull|putArray|putObject)\\(\\s*\"\\w+\"", "");
     }
 }
