@@ -95,7 +95,7 @@ final class TaskRoutes {
         AllocationId id = state.rows().ids().allocation(call.path("id"));
         Allocation row = id == null ? null : state.view().allocation(id);
         if (row == null) {
-            throw new RequestRefused(NOT_FOUND, "alloc not found");
+            throw new RequestRefused(NOT_FOUND, "Unknown allocation \"" + call.path("id") + "\"");
         }
         return row;
     }

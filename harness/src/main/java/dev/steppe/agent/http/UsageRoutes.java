@@ -68,7 +68,7 @@ final class UsageRoutes {
         RegionState state = call.region().feed().state();
         NodeRow row = NodeRoutes.named(wanted, state);
         if (row == null) {
-            throw new RequestRefused(NOT_FOUND, "node not found");
+            throw new RequestRefused(NOT_FOUND, "Unknown node " + call.query().text("node_id"));
         }
         String address = row.node().attributes().get(NodeClient.ADDRESS_ATTRIBUTE);
         if (address != null) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * said are a key-value.
  */
 final class VolumeRoutes {
-    private static final int NOT_FOUND = 404;
+    private static final int ERROR = 500;
     private static final String NO_VOLUME = "volume not found";
     /** The one plugin for host volumes that clients have: it makes a directory. */
     private static final String PLUGIN = "mkdir";
@@ -406,7 +406,8 @@ final class VolumeRoutes {
             RegionState state = region.feed().state();
             Volume volume = find(call, state, kind);
             if (volume == null) {
-                throw new RequestRefused(NOT_FOUND, NO_VOLUME);
+                String words = kind == Kind.HOST ? "no such volume: " : "volume not found: ";
+                throw new RequestRefused(ERROR, words + call.path("id"));
             }
             NodeRow node = kind == Kind.HOST ? state.view().node(volume.where()) : null;
             boolean isAbandoned = call.query().flag("force") && node != null && node.status() != NodeStatus.READY;

@@ -185,6 +185,6 @@ final class NamespaceTest {
         refuses("PUT", "/v1/volume/host/register?namespace=nosuch", body.formatted(node), "create it first");
         refuses("PUT", "/v1/volume/host/create", body.formatted(node), "the node is simulated");
         client.done("DELETE", "/v1/volume/host/" + id, "");
-        refuses("DELETE", "/v1/volume/host/" + id, "", "volume not found");
+        refuses("DELETE", "/v1/volume/host/" + id, "", "no such volume: " + id);
     }
 }

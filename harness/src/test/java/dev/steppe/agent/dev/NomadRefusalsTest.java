@@ -114,6 +114,7 @@ final class NomadRefusalsTest {
             deployment/fail/ENDED      | {}               | 500 | can't fail terminal deployment
             deployment/promote/CANARY  | {"All": true}    | 500 | Task group "g" has 0/1 healthy allocations
             node/UNKNOWN/drain | {"DrainSpec": {"Deadline": 1000000000}} | 500 | node not found
+            client/allocation/UNKNOWN/restart | {} | 404 | Unknown allocation "11111111-2222-3333-4444-555555555555"
             allocation/UNKNOWN/stop | {} | 404 | allocation not found
             """)
     void refusesAsNomadDoes(String path, String body, int status, String words) throws Exception {
