@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.ImpossibleConditions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -17,6 +18,7 @@ import dev.steppe.model.placement.History.Transition;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -37,7 +39,7 @@ final class JobCommands {
     /** Registers a job, or a new version of it. */
     CommandOutcome submit(EntryTx entry, Command.SubmitJob command) {
         Job job = command.job();
-        CommandOutcome refusal = invalid(entry, JobRules.check(job, ImpossibleConditions.NONE, valid));
+        CommandOutcome refusal = invalid(entry, job, valid);
         if (refusal == null) {
             refusal = otherKind(entry, job);
         }
@@ -188,15 +190,24 @@ final class JobCommands {
 
     /** The refusal of an invalid job; null if it is valid. */
     static @Nullable CommandOutcome invalid(EntryTx entry, Job job) {
-        return invalid(entry, JobRules.check(job));
+        return invalid(entry, job, new ValidJobs());
     }
 
-    private static @Nullable CommandOutcome invalid(EntryTx entry, List<JobProblem> problems) {
+    private static @Nullable CommandOutcome invalid(EntryTx entry, Job job, ValidJobs valid) {
+        Refusal violation = violation(entry.state(), job, valid);
+        return violation == null ? null : entry.refused(violation);
+    }
+
+    /** The first rule for jobs that {@code job} violates at the level of the region; null if there is none. */
+    static @Nullable Refusal violation(StateReads state, Job job, ValidJobs valid) {
+        JobRules.Bounds bounds =
+                state.follows(ApplyRule.JOBS_HAVE_WIDE_BOUNDS) ? JobRules.Bounds.WIDE : JobRules.Bounds.NARROW;
+        List<JobProblem> problems = JobRules.check(job, ImpossibleConditions.NONE, valid, bounds);
         if (problems.isEmpty()) {
             return null;
         }
         String more = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)";
-        return entry.refused(RefusalCode.JOB_INVALID, problems.get(0).sentence() + more);
+        return Refusal.of(RefusalCode.JOB_INVALID, problems.get(0).sentence() + more);
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.steppe.codec.JobCodec;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.state.StateView;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,8 @@ public final class SubmissionPreview {
 
     /** The same as a refusal; null if the job would be stored. */
     public static @Nullable Refusal check(StateView state, Job job) {
-        Refusal refusal = JobCommands.kindChange(state.job(job.key()), job);
+        Refusal refusal = JobCommands.violation(state, job, new ValidJobs());
+        refusal = refusal != null ? refusal : JobCommands.kindChange(state.job(job.key()), job);
         Admission.Request request = job.multiregion() == null ? Admission.Request.SUBMIT : Admission.Request.STAGE;
         return refusal != null ? refusal : Admission.check(state, job, request);
     }

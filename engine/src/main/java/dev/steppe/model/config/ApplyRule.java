@@ -162,7 +162,13 @@ public enum ApplyRule {
      * A job of several regions that is stopped and started again has the counts to which it was scaled in each region.
      * Before, it had those of its submission.
      */
-    STOPPED_JOBS_KEEP_THEIR_SCALE(2);
+    STOPPED_JOBS_KEEP_THEIR_SCALE(2),
+
+    /**
+     * A job may have the names and bounds that Nomad takes, such as a blank in the name of a group. Before, names had
+     * only ASCII letters, digits and a few signs.
+     */
+    JOBS_HAVE_WIDE_BOUNDS(2);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 2;

@@ -55,7 +55,7 @@ final class GroupRules {
         int leaders = 0;
         for (int i = 0; i < tasks.size(); i++) {
             Task task = tasks.get(i);
-            problems.unique(names, at.item(i), task.name());
+            problems.unique(names, at.item(i), task.name(), NameKind.TASK);
             task(at.item(i), task);
             cpuMhz += task.cpuMhz();
             memoryMb += (long) task.memoryMb() + task.needs().secretsMb();
@@ -141,7 +141,7 @@ final class GroupRules {
         Set<String> numbers = new HashSet<>();
         for (NetworkAsk.Port port : ports) {
             FieldPath field = at.member(port.isStatic() ? "ReservedPorts" : "DynamicPorts");
-            problems.name(field.member("Label"), port.label(), false);
+            problems.name(field.member("Label"), port.label(), NameKind.LABEL);
             if (!labels.add(port.label())) {
                 problems.add(
                         field.member("Label"), "is '" + port.label() + "' for the second time; labels must differ");
@@ -165,7 +165,7 @@ final class GroupRules {
         problems.length(field, volumes.size(), JobRules.TASKS_MAX);
         for (VolumeAsk volume : volumes) {
             FieldPath at = field.member(volume.name());
-            problems.name(at, volume.name(), false);
+            problems.name(at, volume.name(), NameKind.LABEL);
             problems.text(at.member("Source"), volume.source());
             if (volume.source().isEmpty()) {
                 problems.add(at.member("Source"), "is empty; name the volume");

@@ -9,9 +9,20 @@ import java.util.SortedMap;
 /** Collects the problems of one job in the order in which they are found, and checks the rules for texts and names. */
 final class JobProblems {
     private static final int PROBLEMS_MAX = 100;
+    private static final String HALF_A_PAIR = "has half of a surrogate pair; it must be well-formed Unicode";
 
     private final List<JobProblem> problems = new ArrayList<>();
+    private final JobRules.Bounds bounds;
     private long textBytes;
+
+    JobProblems(JobRules.Bounds bounds) {
+        this.bounds = bounds;
+    }
+
+    /** Whether the job is checked within {@link JobRules.Bounds#WIDE}. */
+    boolean isWide() {
+        return bounds == JobRules.Bounds.WIDE;
+    }
 
     /** The first 100 problems found. */
     List<JobProblem> problems() {
@@ -46,8 +57,8 @@ final class JobProblems {
         }
     }
 
-    /** Checks a name: 1 to 128 of {@code A-Z a-z 0-9 - _ . ~ : @ +}, and {@code /} if {@code slashes} is set. */
-    void name(FieldPath field, String name, boolean slashes) {
+    /** Checks a name: 1 to 128 characters that its kind allows. */
+    void name(FieldPath field, String name, NameKind kind) {
         textBytes += name.length();
         if (name.isEmpty()) {
             add(field, "is empty; give it a name");
@@ -55,21 +66,21 @@ final class JobProblems {
             add(field, "has " + name.length() + " characters; it may have at most " + JobRules.NAME_MAX_CHARS);
         } else {
             for (int i = 0; i < name.length(); i++) {
-                char one = name.charAt(i);
-                if (!isNameCharacter(one) && !(slashes && one == '/')) {
-                    add(
-                            field,
-                            "has " + shown(one) + " at character " + (i + 1) + "; use letters, digits and -_.~:@+"
-                                    + (slashes ? "/" : ""));
+                char character = name.charAt(i);
+                if (!kind.allows(character, bounds)) {
+                    add(field, "has " + shown(character) + " at character " + (i + 1) + "; " + kind.advice(bounds));
                     return;
                 }
+            }
+            if (utf8Bytes(name) < 0) {
+                add(field, HALF_A_PAIR);
             }
         }
     }
 
     /** Checks that the name at {@code at} is not in {@code names}, and adds it. */
-    void unique(Set<String> names, FieldPath at, String name) {
-        name(at.member("Name"), name, false);
+    void unique(Set<String> names, FieldPath at, String name, NameKind kind) {
+        name(at.member("Name"), name, kind);
         if (!names.add(name)) {
             add(at.member("Name"), "is '" + name + "' for the second time; names must differ");
         }
@@ -79,7 +90,7 @@ final class JobProblems {
     void text(FieldPath field, String text) {
         long bytes = utf8Bytes(text);
         if (bytes < 0) {
-            add(field, "has half of a surrogate pair; it must be well-formed Unicode");
+            add(field, HALF_A_PAIR);
             return;
         }
         textBytes += bytes;
@@ -106,13 +117,6 @@ final class JobProblems {
     /** Counts the bytes of unread members. */
     void opaque(Opaque opaque) {
         textBytes += opaque.lengthBytes();
-    }
-
-    private static boolean isNameCharacter(char one) {
-        return (one >= 'a' && one <= 'z')
-                || (one >= 'A' && one <= 'Z')
-                || (one >= '0' && one <= '9')
-                || "-_.~:@+".indexOf(one) >= 0;
     }
 
     /** Printable ASCII as it is, any other character as its code point. */

@@ -46,11 +46,23 @@ public final class JobRules {
     public static final int PRIORITY_MAX = 100;
 
     private final Job job;
-    private final JobProblems problems = new JobProblems();
+    private final JobProblems problems;
     private final ConditionRules conditions;
 
-    private JobRules(Job job, ImpossibleConditions review) {
+    /** Which names and bounds are valid. Apply chooses by the level of its region; all others take the widest. */
+    public enum Bounds {
+        /** Names have only ASCII letters, digits and a few signs. */
+        NARROW,
+        /**
+         * As in Nomad: jobs, groups, tasks, ports and volumes may have nearly any name, the two times of a migration
+         * may be equal, and a scaling block may allow more than a group can have.
+         */
+        WIDE
+    }
+
+    private JobRules(Job job, ImpossibleConditions review, Bounds bounds) {
         this.job = job;
+        problems = new JobProblems(bounds);
         conditions = new ConditionRules(problems, review, job.type().isOnEveryNode());
     }
 
@@ -69,7 +81,12 @@ public final class JobRules {
      * {@code conditions} each time.
      */
     public static List<JobProblem> check(Job job, ImpossibleConditions conditions, ValidJobs valid) {
-        JobRules rules = new JobRules(job, conditions);
+        return check(job, conditions, valid, Bounds.WIDE);
+    }
+
+    /** The same within {@code bounds}, which may only widen between calls with the same {@code valid}. */
+    public static List<JobProblem> check(Job job, ImpossibleConditions conditions, ValidJobs valid, Bounds bounds) {
+        JobRules rules = new JobRules(job, conditions, bounds);
         rules.identity();
         if (valid.hasLike(job)) {
             return rules.problems.problems();
@@ -88,8 +105,8 @@ public final class JobRules {
     }
 
     private void identity() {
-        problems.name(FieldPath.of("ID"), job.key().id(), true);
-        problems.name(FieldPath.of("Namespace"), job.key().namespace(), false);
+        problems.name(FieldPath.of("ID"), job.key().id(), NameKind.JOB);
+        problems.name(FieldPath.of("Namespace"), job.key().namespace(), NameKind.PLAIN);
         if (job.name().isEmpty()) {
             problems.add(FieldPath.of("Name"), "is empty; give it a name, or leave it out to use the ID");
         }
@@ -119,7 +136,7 @@ public final class JobRules {
         if (job.multiregion() == null && job.datacenters().isEmpty()) {
             problems.add(FieldPath.of("Datacenters"), "is empty; name at least one, or leave it out to mean all");
         }
-        problems.name(FieldPath.of("NodePool"), job.nodePool(), false);
+        problems.name(FieldPath.of("NodePool"), job.nodePool(), NameKind.PLAIN);
         conditions.constraints(FieldPath.of("Constraints"), job.constraints());
         conditions.preferences(FieldPath.JOB, job.preferences());
         problems.texts(FieldPath.of("Meta"), job.meta());
@@ -164,7 +181,7 @@ public final class JobRules {
         for (int i = 0; i < regions.size(); i++) {
             RegionSpec region = regions.get(i);
             FieldPath at = FieldPath.of("Multiregion.Regions").item(i);
-            problems.unique(names, at, region.name());
+            problems.unique(names, at, region.name(), NameKind.PLAIN);
             problems.range(at.member("Count"), region.count(), 0, COUNT_MAX);
             datacenters(at.member("Datacenters"), region.datacenters());
             if (region.datacenters().isEmpty() && job.datacenters().isEmpty()) {
@@ -172,7 +189,7 @@ public final class JobRules {
             }
             problems.texts(at.member("Meta"), region.meta());
             if (!region.nodePool().isEmpty()) {
-                problems.name(at.member("NodePool"), region.nodePool(), false);
+                problems.name(at.member("NodePool"), region.nodePool(), NameKind.PLAIN);
             }
         }
     }
@@ -194,7 +211,7 @@ public final class JobRules {
                     problems.add(FieldPath.of("Periodic.Spec"), "is no cron expression: " + breach);
                 }
             }
-            problems.name(FieldPath.of("Periodic.TimeZone"), periodic.timeZone(), true);
+            problems.name(FieldPath.of("Periodic.TimeZone"), periodic.timeZone(), NameKind.TIME_ZONE);
         }
         Lineage.Parameterized parameterized = job.lineage().parameterized();
         if (parameterized != null) {
@@ -232,7 +249,7 @@ public final class JobRules {
         Set<String> names = new HashSet<>();
         for (int i = 0; i < groups.size(); i++) {
             FieldPath at = FieldPath.of("TaskGroups").item(i);
-            problems.unique(names, at, groups.get(i).name());
+            problems.unique(names, at, groups.get(i).name(), NameKind.LABEL);
             rules.check(at, groups.get(i));
         }
     }

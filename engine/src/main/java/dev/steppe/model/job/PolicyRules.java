@@ -33,7 +33,7 @@ final class PolicyRules {
         if (job.type() == JobType.SERVICE) {
             Migrate migrate = group.policies().migrate();
             problems.range(at.member("Migrate.MaxParallel"), migrate.maxParallel(), 0, Long.MAX_VALUE);
-            health(at.member("Migrate"), migrate.minHealthyTimeMs(), migrate.healthyDeadlineMs());
+            health(at.member("Migrate"), migrate.minHealthyTimeMs(), migrate.healthyDeadlineMs(), problems.isWide());
         }
         disconnect(at.member("Disconnect"), group.policies().disconnect());
         long maxRunMs = group.policies().maxRunDurationMs();
@@ -53,7 +53,7 @@ final class PolicyRules {
             // Without deployments a region would never report that it is complete.
             problems.add(at.member("MaxParallel"), "is 0; in a job of several regions it must be 1 or more");
         }
-        health(at, update.minHealthyTimeMs(), update.healthyDeadlineMs());
+        health(at, update.minHealthyTimeMs(), update.healthyDeadlineMs(), false);
         problems.range(at.member("ProgressDeadline"), update.progressDeadlineMs(), 0, JobRules.TIME_MAX_MS);
         problems.range(at.member("Stagger"), update.staggerMs(), 0, JobRules.TIME_MAX_MS);
         if (update.progressDeadlineMs() != 0 && update.healthyDeadlineMs() >= update.progressDeadlineMs()) {
@@ -72,14 +72,14 @@ final class PolicyRules {
         }
     }
 
-    private void health(FieldPath at, long minHealthyTimeMs, long healthyDeadlineMs) {
+    private void health(FieldPath at, long minHealthyTimeMs, long healthyDeadlineMs, boolean mayBeEqual) {
         problems.range(at.member("MinHealthyTime"), minHealthyTimeMs, 0, JobRules.TIME_MAX_MS);
         problems.range(at.member("HealthyDeadline"), healthyDeadlineMs, 0, JobRules.TIME_MAX_MS);
-        if (minHealthyTimeMs >= healthyDeadlineMs) {
+        if (mayBeEqual ? minHealthyTimeMs > healthyDeadlineMs : minHealthyTimeMs >= healthyDeadlineMs) {
             problems.add(
                     at.member("MinHealthyTime"),
-                    "is " + minHealthyTimeMs + " ms; it must be below HealthyDeadline, which is " + healthyDeadlineMs
-                            + " ms");
+                    "is " + minHealthyTimeMs + " ms; it must be " + (mayBeEqual ? "at most" : "below")
+                            + " HealthyDeadline, which is " + healthyDeadlineMs + " ms");
         }
     }
 
@@ -124,7 +124,8 @@ final class PolicyRules {
 
     private void scaling(FieldPath at, Scaling scaling, int count) {
         problems.range(at.member("Scaling.Min"), scaling.min(), 0, JobRules.COUNT_MAX);
-        problems.range(at.member("Scaling.Max"), scaling.max(), 0, JobRules.COUNT_MAX);
+        problems.range(
+                at.member("Scaling.Max"), scaling.max(), 0, problems.isWide() ? Integer.MAX_VALUE : JobRules.COUNT_MAX);
         if (scaling.min() > scaling.max()) {
             problems.add(
                     at.member("Scaling.Min"),

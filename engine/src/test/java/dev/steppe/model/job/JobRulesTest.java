@@ -24,7 +24,7 @@ final class JobRulesTest {
     @Test
     void namesEveryFieldOfABadGroupInDocumentOrder() {
         TaskGroup bad = new TaskGroup(
-                "a b",
+                "a\tb",
                 -1,
                 List.of(new Constraint("", Constraint.Operator.EQUAL, "x")),
                 List.of(task("one", 0, 9), task("one", 1, 10)),
@@ -90,7 +90,7 @@ final class JobRulesTest {
     }
 
     @Test
-    void allowsSlashesInJobIdsOnly() {
+    void refusesSlashesInTheNamesOfTasks() {
         Job slashed = new Job(
                 JobKey.of("a/b"),
                 "a/b",
@@ -99,10 +99,10 @@ final class JobRulesTest {
                 List.of("*"),
                 List.of(),
                 NO_TEXTS,
-                List.of(group("a/b", 1, task("t", 1, 10))),
+                List.of(group("a/b", 1, task("c/d", 1, 10))),
                 null,
                 Opaque.NONE);
-        assertEquals(List.of("TaskGroups[0].Name"), fields(slashed));
+        assertEquals(List.of("TaskGroups[0].Tasks[0].Name"), fields(slashed));
     }
 
     @Test

@@ -1,0 +1,43 @@
+package dev.steppe.model.job;
+
+/** The characters that the names in a job may have. */
+enum NameKind {
+    /** Of a namespace, node pool or region. */
+    PLAIN(false, false, ""),
+    TIME_ZONE(true, false, ""),
+    JOB(true, true, " "),
+    /** Of a group, port or volume. */
+    LABEL(false, true, ""),
+    /** Becomes the name of a directory. */
+    TASK(false, true, "/\\");
+
+    private final boolean hasSlashes;
+    private final boolean canBeWide;
+    private final String notInWide;
+
+    NameKind(boolean hasSlashes, boolean canBeWide, String notInWide) {
+        this.hasSlashes = hasSlashes;
+        this.canBeWide = canBeWide;
+        this.notInWide = notInWide;
+    }
+
+    boolean allows(char character, JobRules.Bounds bounds) {
+        if (isWide(bounds)) {
+            return !Character.isISOControl(character) && notInWide.indexOf(character) < 0;
+        }
+        return (character >= 'a' && character <= 'z')
+                || (character >= 'A' && character <= 'Z')
+                || (character >= '0' && character <= '9')
+                || "-_.~:@+".indexOf(character) >= 0
+                || (hasSlashes && character == '/');
+    }
+
+    /** What to do about a character that is not allowed. */
+    String advice(JobRules.Bounds bounds) {
+        return isWide(bounds) ? "remove it" : "use letters, digits and -_.~:@+" + (hasSlashes ? "/" : "");
+    }
+
+    private boolean isWide(JobRules.Bounds bounds) {
+        return canBeWide && bounds == JobRules.Bounds.WIDE;
+    }
+}
