@@ -108,7 +108,7 @@ final class AuthorizerTest {
 
     @Test
     void anotherRegionMayTakePartInRolloutsOnly() {
-        assertEquals(Set.of("MoveRollout", "StageJob"), allowedTo(Principal.OTHER_REGION));
+        assertEquals(Set.of("MoveRollout", "StageJob", "StageWithSource"), allowedTo(Principal.OTHER_REGION));
     }
 
     @Test
