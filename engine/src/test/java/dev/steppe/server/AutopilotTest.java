@@ -93,9 +93,7 @@ final class AutopilotTest {
     private static GatewayMessage.Answer request(RegionServer server, GatewayMessage.Ask request) {
         CompletableFuture<GatewayMessage.Answer> response = new CompletableFuture<>();
         server.ask(request, response::complete);
-        while (!response.isDone()) {
-            server.doWork();
-        }
+        ServerFixture.driveUntil(server::doWork, response::isDone);
         return response.join();
     }
 

@@ -3,6 +3,7 @@ package dev.steppe.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,9 +17,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Three servers of a region, each a {@link ServerProcess}, and the commands that they acknowledged. */
 final class ServerChildren implements AutoCloseable {
@@ -97,7 +98,7 @@ final class ServerChildren implements AutoCloseable {
 
     @Override
     public void close() {
-        children.forEach(child -> child.process.destroyForcibly());
+        children.forEach(child -> child.process.destroyForcibly().onExit().join());
     }
 
     /** A condition for {@link #await}. */
@@ -106,15 +107,14 @@ final class ServerChildren implements AutoCloseable {
     }
 
     void await(Condition condition, String what) throws Exception {
-        long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
-        while (!condition.holds()) {
+        Eventually.holds(what, () -> {
             for (Child child : children) {
                 assertTrue(
-                        child.process.isAlive(), "server " + child.member + " ended by itself; it said: " + child.tail);
+                        child.process.isAlive(),
+                        () -> "server " + child.member + " ended by itself; it said: " + child.tail);
             }
-            assertTrue(System.nanoTime() < untilNs, "waited in vain for " + what);
-            LockSupport.parkNanos(5_000_000);
-        }
+            return condition.holds();
+        });
     }
 
     /** A server process. */
@@ -123,7 +123,7 @@ final class ServerChildren implements AutoCloseable {
         private final Process process;
         private final Writer in;
         private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
-        private final List<String> tail = new ArrayList<>();
+        private final List<String> tail = new CopyOnWriteArrayList<>();
 
         private Child(int member, String classPath) throws IOException {
             this.member = member;

@@ -141,6 +141,9 @@ public final class ApiServer implements AutoCloseable {
                 (request, exchange) -> {
                     Answer known = isAllowed(request) ? StateReads.known(own, request) : null;
                     if (known == null) {
+                        if (workers.getQueue().size() > WORKERS) {
+                            own.answers().onBacklog(System.nanoTime());
+                        }
                         compute(executorFor(request), List.of(exchange), () -> handle(own, request, exchange));
                     } else {
                         exchange.answer(known);

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The newest answers to the reads of one region, so that equal requests share one. An answer holds until one of the
- * tables that its route depends on changes, and may be given for a moment longer. Any thread.
+ * tables that its route depends on changes. While the API has a backlog it is given for a moment longer; otherwise
+ * never, since a client that has just seen a change in one answer expects it in the next. Any thread.
  */
 final class SharedAnswers {
     private static final int COUNT_MAX = 10_000;
@@ -19,8 +20,12 @@ final class SharedAnswers {
     /** While jobs roll, the state changes hundreds of times a second. */
     private static final long LAG_MAX_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    private static final long BACKLOG_MEMORY_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final Map<String, Known> byRequest = new ConcurrentHashMap<>(); // look-up only
     private final AtomicLong byteCount = new AtomicLong();
+    /** When requests last queued up; null if they never did. */
+    private volatile @Nullable Long backlogNs;
 
     /**
      * An answer.
@@ -77,14 +82,22 @@ final class SharedAnswers {
                 : null;
     }
 
+    /** Requests queue up: answers may lag for the next second. */
+    void onBacklog(long nowNs) {
+        backlogNs = nowNs;
+    }
+
     /**
-     * An answer that holds, or one that held a moment ago and has everything up to {@code writtenIndex}; null if there
-     * is none.
+     * An answer that holds, or after a backlog one that held a moment ago and has everything up to
+     * {@code writtenIndex}; null if there is none.
      */
     @Nullable
     Known findRecent(String key, RegionState state, boolean hasLeader, long writtenIndex, long nowNs) {
         Known known = byRequest.get(key);
+        Long busyNs = backlogNs;
         boolean isRecent = known != null
+                && busyNs != null
+                && nowNs - busyNs < BACKLOG_MEMORY_NS
                 && known.hasLeader() == hasLeader
                 && known.stateIndex() >= writtenIndex
                 && nowNs - known.readNs() < LAG_MAX_NS;

@@ -39,7 +39,16 @@ final class SharedAnswersTest {
     }
 
     @Test
-    void mayLagForAMomentButNotBehindAWrite() {
+    void neverLagsWithoutARecentBacklog() {
+        answers.keep("/v1/nodes?", known(1));
+        assertNull(answers.findRecent("/v1/nodes?", state(3, 6), true, 5, READ_NS + 1));
+        answers.onBacklog(READ_NS - 1_000_000_000);
+        assertNull(answers.findRecent("/v1/nodes?", state(3, 6), true, 5, READ_NS + 1));
+    }
+
+    @Test
+    void mayLagForAMomentInABacklogButNotBehindAWrite() {
+        answers.onBacklog(READ_NS);
         Known known = known(1);
         answers.keep("/v1/nodes?", known);
         RegionState newer = state(3, 6);

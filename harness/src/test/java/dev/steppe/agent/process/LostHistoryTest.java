@@ -99,7 +99,7 @@ final class LostHistoryTest {
         backUp();
         startClient();
         api.await("/v1/job/web/deployment", LostHistoryTest::isSuccessful);
-        List<ProcessHandle> task = taskOf("old");
+        List<ProcessHandle> task = Eventually.value(() -> taskOf("old"), processes -> processes.size() == 1);
 
         restore();
 

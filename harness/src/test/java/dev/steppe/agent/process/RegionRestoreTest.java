@@ -191,7 +191,7 @@ final class RegionRestoreTest {
         AgentProcess first = agents.start("first", server(1, shared, 1, 2, 3));
         AgentProcess second = agents.start("second", server(2, shared, 1, 2, 3));
         AgentProcess third = agents.start("third", server(3, shared, 1, 2, 3));
-        LocalAgents.ready(second).write("/v1/var/kept", SECRET);
+        LocalAgents.ready(second).writeRepeatable("/v1/var/kept", SECRET);
         agents.end(second);
         Path config = directory.resolve("second.hcl");
         assertEquals(1, steppe("server", "restore", "--config", config));

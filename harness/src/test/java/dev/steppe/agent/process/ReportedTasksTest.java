@@ -97,6 +97,11 @@ final class ReportedTasksTest {
                 .get(0);
     }
 
+    /** The other node, if a test has added it, has no client any more. */
+    private static String stayingNodeId() throws Exception {
+        return api.read("/v1/nodes?filter=NodeClass%20==%20staying").at("/0/ID").asText();
+    }
+
     private static boolean is(JsonNode json, String pointer, String value) {
         return json.at(pointer).asText().equals(value);
     }
@@ -208,7 +213,7 @@ final class ReportedTasksTest {
 
     @Test
     void aServerShowsWhatTheMachineOfItsClientUses() throws Exception {
-        String id = api.read("/v1/nodes").at("/0/ID").asText();
+        String id = stayingNodeId();
         JsonNode attributes = api.read("/v1/node/" + id).path("Attributes");
         JsonNode usage = api.read("/v1/client/stats?node_id=" + id);
         assertEquals(attributes.path("unique.storage.volume"), usage.at("/DiskStats/0/Device"));
