@@ -1,7 +1,6 @@
 package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.JobWriter;
@@ -152,9 +151,10 @@ final class JobWrites {
             SortedMap<String, Long> checkIndexes,
             Region region,
             @Nullable JobSource source,
-            int evalPriority) {
+            int evalPriority,
+            JobVerdict verdict) {
         Submitted with(Job newJob, long newCheckIndex) {
-            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority);
+            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority, verdict);
         }
     }
 
@@ -181,6 +181,8 @@ final class JobWrites {
         if (origin != null) {
             job = RegionalCopy.submissionOf(job, origin, call.regions());
         }
+        JobVerdict verdict = JobVerdict.of(request, region);
+        verdict.refuseErrors();
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
         return new Submitted(
                 stored == null ? job : StoredSpelling.of(job, stored.spec()),
@@ -188,7 +190,8 @@ final class JobWrites {
                 request.checkIndexes(),
                 region,
                 request.source(),
-                evalPriority(call, job));
+                evalPriority(call, job),
+                verdict);
     }
 
     /** A rollout creates the evaluations of a job of several regions, each when its region starts. */
@@ -268,12 +271,13 @@ final class JobWrites {
         region.checkUndeclared(view -> Admission.checkNamespace(view, job));
         EnforcedIndex.check(region, job, submitted.checkIndex());
         return register(
-                region,
-                job,
-                (requestId, source) -> message(submitted, requestId, source),
-                submitted.source() == null
-                        ? Opaque.NONE
-                        : JobSource.TABLE.values().encode(submitted.source()));
+                        region,
+                        job,
+                        (requestId, source) -> message(submitted, requestId, source),
+                        submitted.source() == null
+                                ? Opaque.NONE
+                                : JobSource.TABLE.values().encode(submitted.source()))
+                .thenApply(submitted.verdict()::addTo);
     }
 
     private GatewayMessage.Ask message(Submitted submitted, long requestId, Opaque source) {
@@ -413,7 +417,8 @@ final class JobWrites {
             plan.putNull("Diff");
         }
         plan.put("CheckIndex", checkIndex(state.view(), job.key()));
-        return CompletableFuture.completedFuture(new Written(state.view().index(), plan));
+        return CompletableFuture.completedFuture(
+                submitted.verdict().addTo(new Written(state.view().index(), plan)));
     }
 
     /** What {@code CheckIndexes} of a later submission must have for this region. */
@@ -425,14 +430,8 @@ final class JobWrites {
     }
 
     private CompletionStage<Written> validate(Call call) {
-        List<String> problems = request(call).problems();
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("DriverConfigValidated", true);
-        ArrayNode list = node.putArray("ValidationErrors");
-        problems.forEach(list::add);
-        node.put("Error", String.join("\n", problems));
-        node.put("Warnings", "");
-        return CompletableFuture.completedFuture(new Written(0, node));
+        return CompletableFuture.completedFuture(
+                JobVerdict.of(request(call), call.region()).validation());
     }
 
     private CompletionStage<Written> revert(Call call) {
