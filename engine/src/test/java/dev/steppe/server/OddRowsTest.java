@@ -74,6 +74,8 @@ final class OddRowsTest {
             Command.RaiseLevel.class,
             Command.BeginEpoch.class,
             Command.StageJob.class,
+            Command.StageWithSource.class,
+            Command.DeclareNamespaces.class,
             Command.MoveRollout.class,
             Command.ReportNodes.class,
             Command.SubmitJobs.class,
@@ -208,6 +210,13 @@ final class OddRowsTest {
                         new Command.SetEligibility(List.of("n1"), NodeRow.Eligibility.ELIGIBLE),
                         new TreeMap<>(Map.of("a", "b"))),
                 new Command.ScaleGroup(key, "web", 2, Command.ANY_INDEX, START_MS),
+                new Command.ScaleWithEvent(
+                        new Command.ScaleGroup(key, "web", 2, Command.ANY_INDEX, START_MS), Opaque.of("{}")),
+                new Command.SubmitWithSource(
+                        new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.of("{}")),
+                new Command.WithKeyValues(
+                        new Command.DropNodePool("pool"),
+                        new Command.WriteKeyValues(List.of(Command.WriteKeyValues.Write.delete("node-pool/pool", 0)))),
                 new Command.RevertJob(key, 0, Command.ANY_INDEX, START_MS),
                 new Command.TagVersion(key, 0, "tag"),
                 new Command.MarkVersion(key, 0, true),
