@@ -35,7 +35,8 @@ final class ArchitectureTest {
                     agent.variable   | IO |
                     agent.log        | IO |
                     agent.tls        | IO |
-                    agent.http       | IO | agent.api agent.json agent.log agent.tls agent.variable budget client client.driver client.fingerprint hcl jobfile
+                    agent.snapshot   | IO |
+                    agent.http       | IO | agent.api agent.json agent.log agent.snapshot agent.tls agent.variable budget client client.driver client.fingerprint hcl jobfile
                     cluster          | IO |
                     agent.client     | IO | client client.driver cluster
                     agent.remote     | IO |
@@ -52,7 +53,7 @@ final class ArchitectureTest {
                     replay           | IO | text
                     sim              | IO | check fault
                     sim.region       | IO | check fault sim
-                    cli              | IO | agent.config agent.dev agent.json agent.log agent.process agent.remote agent.tls agent.variable cluster demo doctor gate hcl jobfile load load.report place replay sim sim.region text
+                    cli              | IO | agent.config agent.dev agent.json agent.log agent.process agent.remote agent.snapshot agent.tls agent.variable cluster demo doctor gate hcl jobfile load load.report place replay sim sim.region text
                     """);
 
     private static final JavaClasses CLASSES = new ClassFileImporter().importPath(Path.of("target", "classes"));

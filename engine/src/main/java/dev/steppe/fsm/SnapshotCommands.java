@@ -25,7 +25,7 @@ import org.agrona.MutableDirectBuffer;
  */
 final class SnapshotCommands {
     private static final String CHUNKS = "snapshot-upload/";
-    /** Least distance from the indexes of both logs; clients take a jump of this size for a restore. */
+    /** Least distance from the indexes of both logs, for entries that a lost region wrote after the save. */
     private static final long INDEX_GAP = 1 << 20;
     /** Half of what the id of an evaluation has room for. */
     private static final long INDEX_MAX = 1L << 46;
@@ -84,6 +84,7 @@ final class SnapshotCommands {
                 before.index() + index - entry.index(),
                 before.term() + term - entry.term(),
                 before.logTimeMs() + logTimeMs - entry.nowMs(),
+                index,
                 logTimeMs + FENCE_MS));
         dropChunks(restored, index); // The snapshot may have been saved during an upload.
         return new CommandOutcome.Done(index);

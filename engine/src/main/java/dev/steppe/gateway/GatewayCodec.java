@@ -319,6 +319,7 @@ public final class GatewayCodec {
             marks(changed.changed());
         } else if (answer instanceof AllocationStates states) {
             STATES.put(states.states(), writer.u8(ALLOCATION_STATES).i64(states.requestId()));
+            writer.flag(states.isRegionNew());
         } else if (answer instanceof Members members) {
             writer.u8(MEMBERS).i64(members.requestId());
             writer.var(members.members().size());
@@ -487,7 +488,7 @@ public final class GatewayCodec {
             case VARIABLES -> new Variables(requestId, variables());
             case SHUTDOWN -> new Shutdown(requestId, reader.flag());
             case CHANGED_VARIABLES -> new ChangedVariables(requestId, marks());
-            case ALLOCATION_STATES -> new AllocationStates(requestId, STATES.take(reader));
+            case ALLOCATION_STATES -> new AllocationStates(requestId, STATES.take(reader), reader.flag());
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());
             case SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer));
             case ROLLOUT -> new Rollout(requestId, reader.text(), RolloutCodecs.REPORT.take(reader));

@@ -508,8 +508,12 @@ public sealed interface GatewayMessage {
         }
     }
 
-    /** The answer to {@link ReadAllocationStates}. */
-    record AllocationStates(long requestId, List<AllocationState> states) implements Answer {
+    /**
+     * The answer to {@link ReadAllocationStates}.
+     *
+     * @param isRegionNew whether the region has never had a job, so that a snapshot may still be restored into it
+     */
+    record AllocationStates(long requestId, List<AllocationState> states, boolean isRegionNew) implements Answer {
         /** Takes an ordered copy. */
         public AllocationStates {
             states = List.copyOf(states);

@@ -17,6 +17,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.time.LogShift;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -104,8 +105,11 @@ final class Assignments {
     static Answer states(GatewayMessage.ReadAllocationStates request, StateView view) {
         NodeRow node = view.node(request.nodeId());
         List<Allocation> rows = node == null ? List.of() : view.liveAllocationsOn(node.ordinal());
+        boolean isRegionNew = view.jobCount() == 0
+                && view.past().lastAllocation() == null
+                && view.shift().equals(LogShift.NONE);
         return new GatewayMessage.AllocationStates(
-                request.requestId(), rows.stream().map(row -> state(row, view)).toList());
+                request.requestId(), rows.stream().map(row -> state(row, view)).toList(), isRegionNew);
     }
 
     private static GatewayMessage.AllocationState state(Allocation row, StateView view) {

@@ -33,7 +33,6 @@ public final class PlannerAgent implements WakeableAgent {
     private static final int ROWS_IN_FLIGHT_MAX = 1_024;
 
     private final int number;
-    private final Planner planner;
     private final Published<StateView> published;
     private final Mailbox<ApplierMessage.PlanSubmitted> toApplier;
     private final Mailbox<LeaderMessage.Internal> toLeader;
@@ -49,6 +48,10 @@ public final class PlannerAgent implements WakeableAgent {
     private final ArrayDeque<Work> queue = new ArrayDeque<>();
     /** Leases that wait for the answer to their plan. */
     private final ArrayDeque<Work> submitted = new ArrayDeque<>();
+
+    private Planner planner;
+    /** Of the views that the planner has seen; a restore changes it. */
+    private long indexShift;
 
     private long term;
 
@@ -124,8 +127,20 @@ public final class PlannerAgent implements WakeableAgent {
         if (granted.term() != term) {
             forgetAll();
             term = granted.term();
+            renewAfterRestore(published.get());
         }
         waiting.add(new Work(granted.leaseClaim(), planner));
+    }
+
+    /** The caches of a planner compare indexes of rows, which mean something else in a restored state. */
+    private boolean renewAfterRestore(StateView view) {
+        if (view.shift().index() == indexShift) {
+            return false;
+        }
+        forgetAll();
+        planner = planner.renewed();
+        indexShift = view.shift().index();
+        return true;
     }
 
     private void forgetAll() {
@@ -179,6 +194,9 @@ public final class PlannerAgent implements WakeableAgent {
      */
     private @Nullable Step plan(Work work) {
         StateView view = published.get();
+        if (renewAfterRestore(view)) {
+            return work.step; // The lease has ended with its term.
+        }
         try {
             if (!work.run.isNewEnough(view) || planner.rowsInFlight(view) >= ROWS_IN_FLIGHT_MAX) {
                 return work.step;

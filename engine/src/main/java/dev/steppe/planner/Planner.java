@@ -67,6 +67,11 @@ public final class Planner {
         memo = new FeasibilityMemo(config.conditionSetsMax());
     }
 
+    /** A planner like this one that has seen no view, for a state that does not continue the earlier ones. */
+    public Planner renewed() {
+        return new Planner(config, scorers);
+    }
+
     private PlacementSearch newSearch() {
         FeasibleNodeReader feasible = new FeasibleNodeReader(conditionParser);
         return new PlacementSearch(config.shard(), feasible, new PreemptionSearch(feasible), scorers);

@@ -190,7 +190,11 @@ final class RowWriter {
 
     void shift(LogShift row) {
         begin();
-        out.var(row.index()).var(row.term()).var(row.logTimeMs()).var(row.fenceEndMs());
+        out.var(row.index())
+                .var(row.term())
+                .var(row.logTimeMs())
+                .var(row.restoreIndex())
+                .var(row.fenceEndMs());
         end(RecordKind.SHIFT);
     }
 

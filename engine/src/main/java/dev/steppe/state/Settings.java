@@ -150,6 +150,7 @@ final class Settings {
                         .number(row.index())
                         .number(row.term())
                         .number(row.logTimeMs())
+                        .number(row.restoreIndex())
                         .number(row.fenceEndMs())
                         .value();
     }

@@ -141,7 +141,7 @@ public final class StateImageReader {
             case MARKS -> timeline.takeRun(values);
             case SHIFT -> {
                 promised[RecordKind.SHIFT.code] = 1;
-                loader.putShift(new LogShift(values.var(), values.var(), values.var(), values.var()));
+                loader.putShift(new LogShift(values.var(), values.var(), values.var(), values.var(), values.var()));
             }
             case END -> promised[RecordKind.END.code] = 1;
         }

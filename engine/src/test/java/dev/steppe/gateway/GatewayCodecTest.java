@@ -108,7 +108,8 @@ final class GatewayCodecTest {
         GatewayMessage.AllocationState state = new GatewayMessage.AllocationState(
                 new AllocationId(1, 2), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY, 3, 4, -5);
         assertEquals(
-                "011d07000000000000000202040202060809", hex(new GatewayMessage.AllocationStates(7, List.of(state))));
+                "011d0700000000000000020204020206080901",
+                hex(new GatewayMessage.AllocationStates(7, List.of(state), true)));
     }
 
     /** Other builds read these bytes. */

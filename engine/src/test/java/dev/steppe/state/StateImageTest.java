@@ -371,14 +371,14 @@ final class StateImageTest {
         StateStore other = new StateStore();
         restore(other, bytes, 4_096);
 
-        assertTrue(HexFormat.of().formatHex(bytes).endsWith("1104000000020406080d00000000"));
-        assertEquals(new LogShift(1, 2, 3, 4), other.view().shift());
+        assertTrue(HexFormat.of().formatHex(bytes).endsWith("1105000000020406080a0d00000000"));
+        assertEquals(new LogShift(1, 2, 3, 4, 5), other.view().shift());
         assertEquals(shifted().stateHash(), other.view().stateHash());
     }
 
     private static StateView shifted() {
         StateStore store = new StateStore();
-        store.putShift(new LogShift(1, 2, 3, 4));
+        store.putShift(new LogShift(1, 2, 3, 4, 5));
         return store.commit(5, 600);
     }
 

@@ -131,8 +131,8 @@ abstract class CommandGroup implements Runnable {
     /** {@code steppe operator} */
     @Command(
             name = "operator",
-            description = "Changes the servers of a region, and how it schedules.",
-            subcommands = {RaftGroup.class, Autopilot.class, Scheduling.class})
+            description = "Changes the servers of a region and how it schedules, and saves its state.",
+            subcommands = {RaftGroup.class, Autopilot.class, Scheduling.class, SnapshotCommands.class})
     static final class Operators extends CommandGroup {}
 
     /** {@code steppe operator raft} */

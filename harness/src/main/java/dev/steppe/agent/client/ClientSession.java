@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -54,6 +55,9 @@ public final class ClientSession implements Agent, ClientListener {
     private final NanoClock clock;
     private final Consumer<String> warnings;
     private final Map<AllocationId, Run> runs = new TreeMap<>();
+    /** Left when the servers wanted nothing here. They run on while the region is new: it may await its snapshot. */
+    private final Set<AllocationId> orphans = new TreeSet<>();
+
     private final Deque<AllocationId> ended = new ArrayDeque<>();
     /** The newest unreported change of each allocation. */
     private final ConcurrentSkipListMap<AllocationId, AllocationUpdate> changes = new ConcurrentSkipListMap<>();
@@ -287,8 +291,11 @@ public final class ClientSession implements Agent, ClientListener {
             wanted.add(assignment.id());
             run(client, assignment);
         }
+        orphans.clear();
         runs.forEach((id, run) -> {
-            if (!wanted.contains(id)) {
+            if (wanted.isEmpty() && !run.isStopping && !run.hasEnded) {
+                orphans.add(id);
+            } else if (!wanted.contains(id)) {
                 stop(client, id, run);
             }
         });
@@ -327,14 +334,28 @@ public final class ClientSession implements Agent, ClientListener {
         isComparisonWanted = false;
         String nodeId = client.node().id();
         servers.ask(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId), answer -> {
-            if (answer instanceof GatewayMessage.AllocationStates known) {
+            if (answer instanceof GatewayMessage.AllocationStates known && !known.isRegionNew()) {
                 known.states().forEach(state -> compare(client, state));
+                known.states().forEach(state -> orphans.remove(state.id()));
+                stopOrphans(client);
+            } else if (answer instanceof GatewayMessage.Refused) { // By servers of an older build.
+                stopOrphans(client);
             } else {
-                isComparisonWanted |= !(answer instanceof GatewayMessage.Refused); // Servers of an older build refuse.
+                isComparisonWanted |= !runs.isEmpty();
             }
             comparison.end(nowMs() + RETRY_MS);
         });
         return 1;
+    }
+
+    private void stopOrphans(ClientRuntime client) {
+        for (AllocationId id : orphans) {
+            Run run = runs.get(id);
+            if (run != null) {
+                stop(client, id, run);
+            }
+        }
+        orphans.clear();
     }
 
     /** Reads a spec again that is not the one of the servers, and repeats a report that they do not have. */

@@ -62,6 +62,7 @@ final class ApiRoutes {
         routes.addAll(new VariableRoutes(wallClock).routes());
         routes.addAll(new ScalingRoutes(wallClock).routes());
         routes.add(SubmissionRoutes.route());
+        routes.addAll(new SnapshotRoutes(wallClock).routes());
         routes.add(new MetricsRoute(wallClock, certificates).route());
         routes.add(new Route(
                 "GET",

@@ -102,6 +102,11 @@ record Found(
         });
     }
 
+    /** The same, changed no earlier than {@code minIndex}. */
+    Found notBefore(long minIndex) {
+        return index >= minIndex ? this : new Found(status, minIndex, interest, body, remote);
+    }
+
     boolean isMissing() {
         return status == NOT_FOUND;
     }

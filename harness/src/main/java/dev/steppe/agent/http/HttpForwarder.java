@@ -217,9 +217,28 @@ final class HttpForwarder {
             return;
         }
         exchange.onClosed(sent::reset);
-        sent.send(Buffer.buffer(request.body().bytes()))
+        HttpServer.Upload upload = exchange.upload();
+        if (upload == null) {
+            sent.end(Buffer.buffer(request.body().bytes()));
+        } else {
+            pump(upload, sent.setChunked(true));
+        }
+        sent.response()
                 .onFailure(fault -> refuse(address, fault, exchange))
                 .onSuccess(response -> receive(address, response, exchange));
+    }
+
+    /** Takes the next part when the other agent has taken the last one. */
+    private static void pump(HttpServer.Upload upload, HttpClientRequest sent) {
+        upload.next().whenComplete((part, fault) -> {
+            if (fault != null) {
+                sent.reset();
+            } else if (part.bytes().length == 0) {
+                sent.end();
+            } else {
+                sent.write(Buffer.buffer(part.bytes())).onSuccess(written -> pump(upload, sent));
+            }
+        });
     }
 
     private static void refuse(String address, Throwable fault, Exchange exchange) {
@@ -231,7 +250,8 @@ final class HttpForwarder {
         String type = response.getHeader("Content-Type");
         Map<String, String> headers = new LinkedHashMap<>();
         response.headers().forEach((name, value) -> {
-            if (name.regionMatches(true, 0, INDEX_HEADERS, 0, INDEX_HEADERS.length())) {
+            if (name.regionMatches(true, 0, INDEX_HEADERS, 0, INDEX_HEADERS.length())
+                    || name.equalsIgnoreCase("Digest")) {
                 headers.put(name, value);
             }
         });

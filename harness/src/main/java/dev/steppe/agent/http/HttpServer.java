@@ -55,6 +55,10 @@ interface HttpServer extends AutoCloseable {
         /** Begins an answer with status 200 that is sent piece by piece; {@code headers} may have its length. */
         Stream stream(String contentType, Map<String, String> headers);
 
+        /** The body of a request that is too large to be collected; null if the body is in the request. */
+        @Nullable
+        Upload upload();
+
         /** Whether the client asked for a WebSocket. */
         boolean isUpgrade();
 
@@ -63,6 +67,12 @@ interface HttpServer extends AutoCloseable {
 
         /** Calls {@code closed} if the client goes away before it was answered, or when a stream ends. */
         void onClosed(Runnable closed);
+    }
+
+    /** A body that is read part by part. Any thread. */
+    interface Upload {
+        /** The next part, empty after the last one; fails if the client is gone. One call at a time. */
+        CompletionStage<Content> next();
     }
 
     /** An answer that is written piece by piece. Any thread. */

@@ -86,14 +86,14 @@ final class StateReads {
             exchange.answer(known.answer());
             return;
         }
-        Found found = read.read().apply(call, state);
+        Found found = find(read, call, state);
         if (after == 0 || found.index() > after) {
             answer(found, new Asked(read, call, key, exchange), state);
             return;
         }
         HeldRead held = new HeldRead(
                 key,
-                newer -> read.read().apply(call, newer),
+                newer -> find(read, call, newer),
                 after,
                 found.interest(),
                 exchange,
@@ -114,7 +114,7 @@ final class StateReads {
             RegionState state = region.feed().state();
             Known known = region.answers().find(asked.key(), state, hasLeader(region));
             if (known == null) {
-                answer(asked.read().read().apply(asked.call(), state), asked, state);
+                answer(find(asked.read(), asked.call(), state), asked, state);
             } else {
                 asked.exchange().answer(known.answer());
             }
@@ -154,5 +154,10 @@ final class StateReads {
                     Found whole = value == null ? found : found.with(remote.name(), value);
                     exchange.answer(Answers.found(whole, call.query(), hasLeader));
                 }));
+    }
+
+    /** Restored rows keep their old indexes, and the index of a response must not go back. */
+    private static Found find(Route.Read read, Call call, RegionState state) {
+        return read.read().apply(call, state).notBefore(state.view().shift().restoreIndex());
     }
 }

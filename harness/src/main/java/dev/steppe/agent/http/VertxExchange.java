@@ -5,6 +5,7 @@ import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Socket;
 import dev.steppe.agent.http.HttpServer.SocketReceiver;
 import dev.steppe.agent.http.HttpServer.Stream;
+import dev.steppe.agent.http.HttpServer.Upload;
 import dev.steppe.agent.http.MemoryBudget.Lease;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -50,6 +51,7 @@ final class VertxExchange implements Exchange, Stream {
     private volatile Runnable onClosed = () -> {};
     private @Nullable Lease requestLease;
     private boolean isRequestInUse;
+    private volatile @Nullable Upload upload;
 
     VertxExchange(HttpServerRequest request, Context context, MemoryBudget budget) {
         this.request = request;
@@ -182,6 +184,16 @@ final class VertxExchange implements Exchange, Stream {
                         onLoop(() -> sendRest(rest, lease));
                     });
         }
+    }
+
+    /** Leaves the body in the connection until the handler takes it. */
+    void beginUpload() {
+        upload = new VertxUpload(request, context);
+    }
+
+    @Override
+    public @Nullable Upload upload() {
+        return upload;
     }
 
     @Override

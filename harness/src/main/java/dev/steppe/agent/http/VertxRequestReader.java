@@ -54,6 +54,11 @@ final class VertxRequestReader {
             handler.onRequest(described(Content.NONE), exchange);
             return;
         }
+        if (SnapshotRoutes.PATH.equals(request.path()) && !request.method().equals(HttpMethod.GET)) {
+            exchange.beginUpload();
+            handler.onRequest(described(Content.NONE), exchange);
+            return;
+        }
         request.handler(this::onPart);
         request.endHandler(end -> onEnd());
         request.exceptionHandler(fault -> exchange.closed());

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -16,6 +17,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -148,11 +151,35 @@ public final class AgentClient {
 
     /** Reads an answer that may have no end. The caller closes it. */
     public InputStream open(String path) throws OperatingFault, InterruptedException {
+        return download(path).body();
+    }
+
+    /** The same with the headers of the response. */
+    public HttpResponse<InputStream> download(String path) throws OperatingFault, InterruptedException {
         HttpResponse<InputStream> response = send(request("GET", path, null).build());
         if (response.statusCode() == OK) {
-            return response.body();
+            return response;
         }
         throw refusal(response, "GET " + path);
+    }
+
+    /** Sends a file of any size as the body of a PUT; returns the headers of the response. */
+    public HttpHeaders upload(String path, Path file) throws OperatingFault, InterruptedException {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw new OperatingFault(file + " is no file that can be read: check its name and permissions");
+        }
+        try {
+            HttpResponse<InputStream> response = send(HttpRequest.newBuilder(uri(path))
+                    .PUT(BodyPublishers.ofFile(file))
+                    .build());
+            if (response.statusCode() != OK) {
+                throw refusal(response, "PUT " + path);
+            }
+            response.body().close();
+            return response.headers();
+        } catch (IOException fault) {
+            throw new OperatingFault(file + " cannot be sent: " + fault, fault);
+        }
     }
 
     /** Opens a WebSocket. */

@@ -1,12 +1,16 @@
 package dev.steppe.agent.variable;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.keyvalue.KeyValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -76,6 +80,19 @@ public final class VariableCipher {
                     place + " is damaged, or was moved there from another place: write the variable again", changed);
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("every JDK has AES-GCM", missing);
+        }
+    }
+
+    /** Fails as {@link #decrypt} would if the key of one of the stored variables is missing. */
+    public void checkKeys(List<KeyValue> variables) throws OperatingFault {
+        Set<String> keyIds = new TreeSet<>();
+        for (KeyValue variable : variables) {
+            byte[] stored = variable.value().bytes();
+            checkVersion(variable.key(), stored);
+            keyIds.add(HexFormat.of().formatHex(stored, 1, TIMES_OFFSET));
+        }
+        for (String keyId : keyIds) {
+            keys.find(keyId);
         }
     }
 

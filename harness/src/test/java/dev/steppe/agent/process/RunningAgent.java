@@ -71,9 +71,8 @@ final class RunningAgent implements AutoCloseable {
             int exitCode = process.onExit().join().exitValue();
             fail("the agent ended with " + exitCode + " before it was ready:\n" + Files.readString(errors));
         }
-        String beginning = "steppe agent ready region=global http=";
-        assertTrue(line.startsWith(beginning), line);
-        address = line.substring(beginning.length());
+        assertTrue(line.startsWith("steppe agent ready region="), line);
+        address = line.substring(line.lastIndexOf('=') + 1);
         return this;
     }
 

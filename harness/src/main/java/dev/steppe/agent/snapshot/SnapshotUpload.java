@@ -1,0 +1,192 @@
+package dev.steppe.agent.snapshot;
+
+import dev.steppe.base.InvariantBroken;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.raft.api.machine.SnapshotSource;
+import dev.steppe.state.StateImageReader;
+import dev.steppe.state.StateLoader;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * A received {@linkplain SnapshotFormat snapshot} whose checksums are right. Its state waits in a temporary file until
+ * it is closed. Owned by one thread.
+ */
+public final class SnapshotUpload implements AutoCloseable {
+    private static final int BUFFER_BYTES = 32 << 10;
+    /** Most bytes of the files besides the state, and of the padding after the last file. */
+    private static final int SMALL_MAX_BYTES = 64 << 10;
+
+    private final FileChannel state;
+    private String region = "";
+    private long savedAtMs;
+    private long imageOffset;
+
+    private SnapshotUpload(FileChannel state) {
+        this.state = state;
+    }
+
+    /**
+     * Reads {@code archive} to its end.
+     *
+     * @throws OperatingFault if it is damaged, was not written by Steppe, or has a state above {@code stateMaxBytes}
+     * @throws IOException if the temporary file fails
+     */
+    public static SnapshotUpload receive(InputStream archive, long stateMaxBytes) throws OperatingFault, IOException {
+        SnapshotUpload upload = new SnapshotUpload(FileChannel.open(
+                Files.createTempFile("steppe-snapshot", null),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE));
+        try {
+            upload.unpack(archive, stateMaxBytes);
+            upload.readHead();
+            return upload;
+        } catch (OperatingFault | IOException | RuntimeException fault) {
+            upload.close();
+            throw fault;
+        }
+    }
+
+    private void unpack(InputStream archive, long stateMaxBytes) throws OperatingFault {
+        Set<String> missing = new TreeSet<>(Set.of(SnapshotFormat.META, SnapshotFormat.STATE, SnapshotFormat.SUMS));
+        Set<String> sums = new TreeSet<>();
+        ByteArrayOutputStream promised = new ByteArrayOutputStream();
+        try (DataInputStream tar = new DataInputStream(new GZIPInputStream(archive, BUFFER_BYTES))) {
+            for (TarEntry entry = TarEntry.read(tar); entry != null; entry = TarEntry.read(tar)) {
+                boolean isState = entry.name().equals(SnapshotFormat.STATE);
+                if (!missing.remove(entry.name()) || (!isState && entry.sizeBytes() > SMALL_MAX_BYTES)) {
+                    throw damaged("it has other files than a snapshot");
+                }
+                if (entry.sizeBytes() > stateMaxBytes) {
+                    throw new OperatingFault("the snapshot has a state of " + entry.sizeBytes() + " bytes, and the heap"
+                            + " of this server takes " + stateMaxBytes + ": start the servers with a larger -Xmx");
+                }
+                if (entry.name().equals(SnapshotFormat.SUMS)) {
+                    copy(tar, entry, promised);
+                } else {
+                    sums.add(copy(
+                            tar, entry, isState ? Channels.newOutputStream(state) : OutputStream.nullOutputStream()));
+                }
+            }
+            if (tar.readNBytes(SMALL_MAX_BYTES + 1).length > SMALL_MAX_BYTES) { // Reaches the checksum of gzip.
+                throw damaged("bytes follow its end");
+            }
+        } catch (EOFException cut) {
+            throw damaged("it ends too early");
+        } catch (IOException fault) {
+            throw damaged(String.valueOf(fault.getMessage()));
+        }
+        if (!missing.isEmpty()) {
+            throw damaged("it lacks " + String.join(" and ", missing));
+        }
+        if (!sums.equals(new TreeSet<>(
+                promised.toString(StandardCharsets.US_ASCII).lines().toList()))) {
+            throw damaged("its files do not match " + SnapshotFormat.SUMS);
+        }
+    }
+
+    /** Returns the entry's line of the checksums. */
+    private static String copy(DataInputStream tar, TarEntry entry, OutputStream out)
+            throws IOException, OperatingFault {
+        MessageDigest digest = SnapshotFormat.sha256();
+        byte[] buffer = new byte[BUFFER_BYTES];
+        for (long left = entry.sizeBytes(); left > 0; left -= BUFFER_BYTES) {
+            int length = (int) Math.min(left, BUFFER_BYTES);
+            tar.readFully(buffer, 0, length);
+            digest.update(buffer, 0, length);
+            try {
+                out.write(buffer, 0, length);
+            } catch (IOException fault) {
+                throw new OperatingFault(
+                        "the server cannot keep the snapshot in " + System.getProperty("java.io.tmpdir") + " ("
+                                + fault.getMessage() + "): free some space there",
+                        fault);
+            }
+        }
+        tar.skipNBytes(entry.paddingBytes());
+        return SnapshotFormat.sumLine(digest, entry.name());
+    }
+
+    private static OperatingFault damaged(String reason) {
+        return new OperatingFault("the file is no complete snapshot (" + reason + "): use another copy");
+    }
+
+    private void readHead() throws OperatingFault, IOException {
+        DataInputStream head = new DataInputStream(Channels.newInputStream(state.position(0)));
+        byte[] magic = SnapshotFormat.MAGIC.getBytes(StandardCharsets.US_ASCII);
+        if (!Arrays.equals(magic, head.readNBytes(magic.length))) {
+            throw new OperatingFault("the snapshot was not saved from Steppe: submit its jobs again instead");
+        }
+        try {
+            if (head.readUnsignedShort() != SnapshotFormat.VERSION) {
+                throw new OperatingFault("the snapshot was saved by a later version of Steppe: upgrade the servers");
+            }
+            region = head.readUTF();
+            savedAtMs = head.readLong();
+        } catch (IOException fault) {
+            throw damaged(SnapshotFormat.STATE + " has no valid head");
+        }
+        imageOffset = state.position();
+    }
+
+    /** The region from which it was saved. */
+    public String region() {
+        return region;
+    }
+
+    /** When it was saved, in Unix milliseconds. */
+    public long savedAtMs() {
+        return savedAtMs;
+    }
+
+    /** At most {@code maxBytes} of the engine's image from {@code offset} on; none at its end. */
+    public byte[] read(long offset, int maxBytes) throws IOException {
+        return Channels.newInputStream(state.position(imageOffset + offset)).readNBytes(maxBytes);
+    }
+
+    /** Builds the state as the servers would; refuses an image that they would refuse. */
+    public StateView load() throws OperatingFault, IOException {
+        state.position(imageOffset);
+        ByteBuffer piece = ByteBuffer.allocate(BUFFER_BYTES);
+        StateImageReader reader = new StateImageReader((buffer, offset, lengthMax) -> {
+            try {
+                int length = state.read(piece.clear().limit(Math.min(lengthMax, BUFFER_BYTES)));
+                buffer.putBytes(offset, piece.array(), 0, piece.position());
+                return length < 0 ? SnapshotSource.END : length;
+            } catch (IOException fault) {
+                throw new OperatingFault(fault.toString(), fault);
+            }
+        });
+        try {
+            StateLoader loader = reader.read();
+            StateStore store = new StateStore();
+            store.become(loader, reader.index(), reader.logTimeMs());
+            return store.view();
+        } catch (OperatingFault | InvariantBroken | IllegalArgumentException fault) {
+            throw new OperatingFault("the state in the snapshot cannot be read: " + fault.getMessage(), fault);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        state.close();
+    }
+}
