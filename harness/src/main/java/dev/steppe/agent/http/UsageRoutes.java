@@ -71,7 +71,9 @@ final class UsageRoutes {
             throw new RequestRefused(NOT_FOUND, "Unknown node " + call.query().text("node_id"));
         }
         String address = row.node().attributes().get(NodeClient.ADDRESS_ATTRIBUTE);
-        if (address != null) {
+        if (address != null && !row.node().attributes().containsKey(NodeWriter.VERSION_ATTRIBUTE)) {
+            throw new RequestRefused(UNAVAILABLE, "the client of the node is too old to measure that: upgrade it");
+        } else if (address != null) {
             throw new ServedElsewhere(address);
         } else if (!NodeWriter.isSimulated(row.node())) {
             throw unreachable();
