@@ -446,7 +446,7 @@ public sealed interface Command {
     }
 
     /** Sets how the region schedules. */
-    record SetSchedulerConfig(SchedulerConfig config) implements OfOperator {
+    record SetSchedulerConfig(SchedulerConfig config) implements OfOperator, Combinable {
         /** Refuses null. */
         public SetSchedulerConfig {
             Required.value("SetSchedulerConfig.config", config);

@@ -34,6 +34,10 @@ public final class Tables {
     public static final KeyValueTable<String, Opaque> NAMESPACES_DECLARED = new KeyValueTable<>(
             "operator/namespaces-declared", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
 
+    /** One row without a value, whose key is the empty text. Its indexes are those of the scheduler configuration. */
+    public static final KeyValueTable<String, Opaque> SCHEDULER_CONFIGURED = new KeyValueTable<>(
+            "operator/scheduler-configured", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
+
     /** Every table: what the garbage collector scans, and what must have a golden file. */
     public static final List<KeyValueTable<?, ?>> ALL = List.of(
             Namespace.TABLE,
@@ -46,6 +50,7 @@ public final class Tables {
             TagDetails.TABLE,
             ScalingHistory.TABLE,
             AutopilotConfig.TABLE,
+            SCHEDULER_CONFIGURED,
             SERVER_ADDRESSES,
             TASK_STATES);
 

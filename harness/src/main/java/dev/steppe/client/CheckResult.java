@@ -7,5 +7,11 @@ package dev.steppe.client;
  * @param passes whether the check counts as passed
  * @param output what it answered, in a few words
  * @param timeMs wall clock; 0 = it has not run yet
+ * @param isIgnored whether deployments go on regardless of it
  */
-public record CheckResult(String service, String check, boolean passes, String output, long timeMs) {}
+public record CheckResult(String service, String check, boolean passes, String output, long timeMs, boolean isIgnored) {
+    /** Of a check that deployments wait for. */
+    public CheckResult(String service, String check, boolean passes, String output, long timeMs) {
+        this(service, check, passes, output, timeMs, false);
+    }
+}

@@ -44,7 +44,7 @@ final class ServiceChecks {
             this.service = service;
             this.check = check;
             this.task = task;
-            result = new CheckResult(service.name(), check.name(), false, "", 0);
+            result = new CheckResult(service.name(), check.name(), false, "", 0, check.effect() == Effect.IGNORE);
         }
     }
 
@@ -123,8 +123,13 @@ final class ServiceChecks {
         int needed = isWell ? watched.check.passesNeeded() : watched.check.failuresNeeded();
         boolean passes = watched.streak >= needed ? isWell : passed;
         boolean isFirst = watched.result.timeMs() == 0;
-        watched.result =
-                new CheckResult(watched.service.name(), watched.check.name(), passes, answer.output(), parts.epochMs());
+        watched.result = new CheckResult(
+                watched.service.name(),
+                watched.check.name(),
+                passes,
+                answer.output(),
+                parts.epochMs(),
+                watched.result.isIgnored());
         watched.timer = parts.loop().after(watched.check.intervalMs(), () -> ask(watched));
         if (passes != passed || isFirst) {
             changed.run();

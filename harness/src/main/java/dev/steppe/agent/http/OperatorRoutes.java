@@ -8,17 +8,23 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.ChangeMembers;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.gateway.GatewayMessage.Members;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import dev.steppe.model.config.SchedulerConfig.Preemption;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.raft.quorum.Membership;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -245,7 +251,7 @@ final class OperatorRoutes {
                 state,
                 () -> {
                     SchedulerConfig config = state.view().config();
-                    long index = state.changes().settings();
+                    long index = state.changes().of(Set.of(Table.SETTINGS, Table.KEY_VALUES));
                     ObjectNode node = JsonNodeFactory.instance.objectNode();
                     ObjectNode own = node.putObject("SchedulerConfig");
                     own.put("SchedulerAlgorithm", config.algorithm().name().toLowerCase(Locale.ROOT));
@@ -257,21 +263,18 @@ final class OperatorRoutes {
                     own.put("MemoryOversubscriptionEnabled", config.memoryOversubscription());
                     own.put("RejectJobRegistration", config.rejectsJobs());
                     own.put("PauseEvalBroker", config.pausesPlanning());
-                    own.put("CreateIndex", 1);
-                    own.put("ModifyIndex", index);
+                    KeyValue row = Tables.SCHEDULER_CONFIGURED.stored(state.view(), "");
+                    own.put("CreateIndex", row == null ? 1 : row.createIndex());
+                    own.put("ModifyIndex", schedulerIndex(state));
                     return node.put("Index", index);
                 },
-                Table.SETTINGS);
+                Table.SETTINGS,
+                Table.KEY_VALUES);
     }
 
     private static CompletionStage<Written> setScheduler(Call call) {
         RegionState state = call.region().feed().state();
-        boolean isChecked = call.query().has("cas");
-        long wanted = call.query().number("cas", 0, "Invalid cas");
-        if (isChecked && wanted != state.changes().settings()) {
-            return CompletableFuture.completedFuture(
-                    updated(false, state.changes().settings()));
-        }
+        long wanted = call.query().number("cas", Command.ANY_INDEX, "Invalid cas");
         JsonNode body = call.json();
         JsonNode preemption = body.path("PreemptionConfig");
         SchedulerConfig config = new SchedulerConfig(
@@ -284,9 +287,28 @@ final class OperatorRoutes {
                 body.path("MemoryOversubscriptionEnabled").asBoolean(),
                 body.path("RejectJobRegistration").asBoolean(),
                 body.path("PauseEvalBroker").asBoolean());
+        Command.SetSchedulerConfig command = new Command.SetSchedulerConfig(config);
+        if (!call.region().commitsTogether()) {
+            return wanted == Command.ANY_INDEX || wanted == schedulerIndex(state)
+                    ? call.region().propose(command).thenApply(done -> updated(true, done.index()))
+                    : CompletableFuture.completedFuture(updated(false, schedulerIndex(state)));
+        }
+        Write row = Tables.SCHEDULER_CONFIGURED.put("", Opaque.NONE, wanted == 1 ? 0 : wanted);
         return call.region()
-                .propose(new Command.SetSchedulerConfig(config))
-                .thenApply(done -> updated(true, done.index()));
+                .attempt(new Command.WithKeyValues(command, new Command.WriteKeyValues(List.of(row))))
+                .thenApply(attempt -> updated(attempt.isWritten(), schedulerIndex(attempt.state())));
+    }
+
+    /**
+     * The entry that set the scheduler configuration; 1 if none is recorded. A region with servers of an earlier
+     * release records none, so the last change of any setting that this server has seen stands in.
+     */
+    private static long schedulerIndex(RegionState state) {
+        if (!state.view().follows(ApplyRule.COMMANDS_COMMIT_TOGETHER)) {
+            return state.changes().settings();
+        }
+        KeyValue row = Tables.SCHEDULER_CONFIGURED.stored(state.view(), "");
+        return row == null ? 1 : row.modifyIndex();
     }
 
     private static Written updated(boolean isUpdated, long index) {

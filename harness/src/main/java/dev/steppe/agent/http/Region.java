@@ -91,7 +91,11 @@ record Region(
      * with {@link RequestRefused} for any other reason.
      */
     CompletionStage<Attempt> write(Write... writes) {
-        Command command = new Command.WriteKeyValues(List.of(writes));
+        return attempt(new Command.WriteKeyValues(List.of(writes)));
+    }
+
+    /** The same for any command that writes key-value rows. */
+    CompletionStage<Attempt> attempt(Command command) {
         return answer(requestId -> new GatewayMessage.Propose(requestId, command))
                 .thenComposeAsync(
                         answer -> answer instanceof GatewayMessage.ConditionFailed failed

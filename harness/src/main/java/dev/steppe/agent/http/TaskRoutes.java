@@ -230,7 +230,7 @@ final class TaskRoutes {
                     .put("Check", check.check())
                     .put("Service", check.service())
                     .put("Group", group)
-                    .put("Mode", "healthiness")
+                    .put("Mode", check.isIgnored() ? "readiness" : "healthiness")
                     .put("Status", check.timeMs() == 0 ? "pending" : check.passes() ? "success" : "failure")
                     .put("Output", check.output())
                     .put("Timestamp", check.timeMs() / 1_000);

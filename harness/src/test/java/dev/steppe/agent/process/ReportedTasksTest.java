@@ -1,6 +1,7 @@
 package dev.steppe.agent.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -240,6 +241,32 @@ final class ReportedTasksTest {
         submit("unplaced", "absent", "", task("renamed", "true", ""));
         JsonNode first = api.read("/v1/evaluation/" + rows.at("/1/ID").asText());
         assertEquals(firstIndex, first.path("JobModifyIndex").asLong());
+    }
+
+    @Test
+    void theIndexOfTheSchedulerConfigurationChangesOnlyWithIt() throws Exception {
+        String path = "/v1/operator/scheduler/configuration";
+        JsonNode before = api.read(path).path("SchedulerConfig");
+        api.write("/v1/node/pool/other", "{\"Name\": \"other\"}");
+        assertEquals(before, api.read(path).path("SchedulerConfig"));
+
+        String checked = path + "?cas=" + before.path("ModifyIndex");
+        JsonNode written = api.write(checked, before.toString());
+        assertTrue(written.path("Updated").asBoolean());
+        assertEquals(written.path("Index"), api.read(path).at("/SchedulerConfig/ModifyIndex"));
+        assertFalse(api.write(checked, before.toString()).path("Updated").asBoolean());
+    }
+
+    @Test
+    void aCheckThatDeploymentsIgnoreIsOneOfReadiness() throws Exception {
+        submit("checked", "staying", """
+                "Networks": [{"DynamicPorts": [{"Label": "http"}]}],
+                "Services": [{"Name": "web", "Provider": "nomad", "PortLabel": "http", "Checks": [
+                  {"Name": "ready", "Type": "tcp", "Interval": "1s", "Timeout": "1s", "OnUpdate": "ignore"}]}],
+                """, task("main", "exec sleep 600", ""));
+        JsonNode checks = api.read(
+                "/v1/client/allocation/" + running("checked").path("ID").asText() + "/checks");
+        assertEquals(List.of("readiness"), checks.findValuesAsText("Mode"));
     }
 
     @Test
