@@ -277,6 +277,7 @@
                     <!-- An archive is good for one time of change, and the Debian package gives all files this one. -->
                     <touch file="${steppe.dist.root}/lib/steppe.jar" datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/>
                     <copy file="${steppe.root}/LICENSE" todir="${steppe.dist.root}"/>
+                    <copy file="src/dist/THIRD-PARTY" todir="${steppe.dist.root}"/>
                     <copy todir="${steppe.dist.root}/bin">
                       <fileset dir="src/dist/bin"/>
                       <filterchain>

@@ -36,6 +36,8 @@ public final class Evaluator {
     private static final int EXPRESSION_STEPS = 4;
     /** What it costs to drop a fault. */
     private static final int FAULT_STEPS = 64;
+    /** What a fault costs that reaches the caller, who writes its message. */
+    private static final int MESSAGE_STEPS = 8_192;
 
     private static final long WEIGHT_MAX = 1L << 22;
     private static final int DEPTH_MAX = 250;
@@ -94,6 +96,11 @@ public final class Evaluator {
                 throw new HclFault(expression.place(), "The value is too large; make it smaller");
             }
             return value;
+        } catch (HclFault fault) {
+            if (depth == 1) {
+                spend(MESSAGE_STEPS, fault.place());
+            }
+            throw fault;
         } catch (WorkBudget.Exhausted exhausted) {
             throw tooMuch(expression.place());
         } finally {

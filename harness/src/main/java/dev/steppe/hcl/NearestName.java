@@ -25,12 +25,14 @@ public final class NearestName {
         String nearest = null;
         int least = Integer.MAX_VALUE;
         String word = written.toLowerCase(Locale.ROOT).replace('-', '_');
+        int[][] table = new int[word.length() + 1][MAX_CHARS + 1];
         for (String name : known) {
-            if (name.length() > MAX_CHARS) {
+            String lower = name.length() > MAX_CHARS ? name : name.toLowerCase(Locale.ROOT);
+            if (lower.length() > MAX_CHARS) {
                 continue;
             }
             boolean isShortened = word.length() >= SHORTENED_MIN_CHARS && name.startsWith(word);
-            int errors = isShortened ? 1 : distance(word, name.toLowerCase(Locale.ROOT));
+            int errors = isShortened ? 1 : distance(word, lower, table);
             if (errors < least && errors <= Math.max(1, name.length() / 3)) {
                 least = errors;
                 nearest = name;
@@ -45,9 +47,8 @@ public final class NearestName {
         return nearest == null ? "; " + otherwise : "; did you mean " + nearest + "?";
     }
 
-    /** Letters to insert, remove, replace or swap with their neighbour. */
-    private static int distance(String left, String right) {
-        int[][] errors = new int[left.length() + 1][right.length() + 1];
+    /** Letters to insert, remove, replace or swap with their neighbour; overwrites {@code errors}. */
+    private static int distance(String left, String right, int[][] errors) {
         for (int i = 0; i <= left.length(); i++) {
             for (int j = 0; j <= right.length(); j++) {
                 if (i == 0 || j == 0) {

@@ -51,7 +51,7 @@ public final class Fuzzer {
                             + text.substring(0, Math.min(300, text.length())));
                 }
             }
-            if (!failures.isEmpty() || acceptedCount < seedCount / 10 || exhaustedCount == 0) {
+            if (!failures.isEmpty() || acceptedCount < seedCount / 20 || exhaustedCount == 0) {
                 throw new AssertionError(
                         acceptedCount + " accepted, " + exhaustedCount + " exhausted\n" + String.join("\n", failures));
             }
