@@ -189,6 +189,8 @@ final class OddRowsTest {
                 new Command.DropNodePool("pool"),
                 new Command.WriteKeyValues(List.of(Command.WriteKeyValues.Write.put("a", Opaque.of("b"), 0))),
                 new Command.PutNodePool(new NodePool("pool", "", SchedulerConfig.Algorithm.FGD, true)),
+                new Command.StageSnapshot(1, 0, Opaque.of("image")),
+                new Command.RestoreSnapshot(1, 1, 0),
                 new Command.SetSchedulerConfig(SchedulerConfig.DEFAULT),
                 new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY),
                 new Command.DrainNodes(List.of("n1"), new DrainSpec(60_000, true, new TreeMap<>(Map.of("a", "b")))),

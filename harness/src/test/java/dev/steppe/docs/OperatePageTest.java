@@ -86,6 +86,7 @@ final class OperatePageTest {
                         .count(),
                 text("web.txt"));
         assertTrue(text("servers.txt").contains(".1.2:4647"), text("servers.txt"));
+        assertFalse(text("servers.txt").contains(".1.1:4647"), text("servers.txt"));
         assertFalse(text("servers.txt").contains(".1.3:4647"), text("servers.txt"));
         assertEquals(
                 4,

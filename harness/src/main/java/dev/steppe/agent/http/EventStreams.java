@@ -52,6 +52,7 @@ final class EventStreams {
     private final ScheduledExecutorService executor;
     private final ArrayDeque<StateView> views = new ArrayDeque<>();
     private final List<Subscriber> subscribers = new ArrayList<>();
+    private long restoreIndex;
 
     /** An event; {@code keys} are other ids by which it can be asked for. */
     private record Event(long index, String topic, String key, List<String> keys, ObjectNode json) {}
@@ -85,6 +86,7 @@ final class EventStreams {
     EventStreams(Region region, ScheduledExecutorService executor) {
         this.region = region;
         this.executor = executor;
+        restoreIndex = region.feed().state().view().shift().restoreIndex();
     }
 
     /** Follows the state from now on. */
@@ -135,6 +137,13 @@ final class EventStreams {
     }
 
     private void onView(StateView view) {
+        if (view.shift().restoreIndex() != restoreIndex) {
+            // No events describe a restore: subscribers have to read the state again.
+            restoreIndex = view.shift().restoreIndex();
+            subscribers.forEach(subscriber -> subscriber.stream().end());
+            subscribers.clear();
+            views.clear();
+        }
         views.add(view);
         if (views.size() > VIEWS_MAX) {
             views.remove();

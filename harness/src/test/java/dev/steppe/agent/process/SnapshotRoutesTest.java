@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.SteppeMain;
@@ -12,6 +13,7 @@ import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -105,8 +107,10 @@ final class SnapshotRoutesTest {
         long index = api.get("/v1/var/kept").index();
         FutureTask<ApiClient.Reply> blocked = new FutureTask<>(() -> api.get("/v1/var/kept?index=" + index));
         new Thread(blocked).start();
-
-        done("restore", agent, file);
+        try (InputStream events = AgentClient.of(agent.address(), "", "").open("/v1/event/stream")) {
+            done("restore", agent, file);
+            events.transferTo(OutputStream.nullOutputStream()); // Returns because the restore ends the stream.
+        }
 
         assertEquals("saved", blocked.get().json().at("/Items/name").asText());
         assertTrue(blocked.get().index() > index);
