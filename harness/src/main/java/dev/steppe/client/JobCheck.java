@@ -15,23 +15,39 @@ import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.NodeNetwork;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 
 /**
  * Finds out before a job is submitted what clients would refuse or ignore in it, with the readers, rules and drivers
  * that they use themselves. Touches no file, and takes time in proportion to the job. Any thread.
  */
 public final class JobCheck {
+    /** Most findings of one severity that are reported. */
+    public static final int FINDINGS_MAX = 100;
+
     private final SortedMap<String, DriverValidator> drivers = DriverValidator.installed();
 
     /** Knows the drivers on the class path. Tasks of other drivers are checked except for their config. */
     public JobCheck() {}
 
-    /** All findings, by group and task. */
+    /** The findings by group and task, up to {@link #FINDINGS_MAX} of each severity. */
     public List<JobFinding> findings(Job job) {
         List<JobFinding> findings = new ArrayList<>();
+        Map<Severity, Integer> counts = new EnumMap<>(Severity.class);
+        check(job, finding -> {
+            if (counts.merge(finding.severity(), 1, Integer::sum) <= FINDINGS_MAX) {
+                findings.add(finding);
+            }
+        });
+        return findings;
+    }
+
+    private void check(Job job, Consumer<JobFinding> findings) {
         GroupSettingsReader.inspect(job, findings);
         for (TaskGroup group : job.groups()) {
             GroupSettings settings = GroupSettingsReader.inspect(job.type(), group, findings);
@@ -52,13 +68,12 @@ public final class JobCheck {
                         new Findings(findings, group.name(), task.name()));
             }
         }
-        return findings;
     }
 
     /** Adds findings about one job, group or task. */
-    record Findings(List<JobFinding> all, String group, String task) {
+    record Findings(Consumer<JobFinding> all, String group, String task) {
         void add(Severity severity, String field, String message) {
-            all.add(new JobFinding(severity, group, task, field, message));
+            all.accept(new JobFinding(severity, group, task, field, message));
         }
     }
 

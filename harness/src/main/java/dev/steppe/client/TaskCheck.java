@@ -100,10 +100,11 @@ final class TaskCheck {
                     settings.artifacts().get(i).source(),
                     findings);
         }
+        String program = driver == null || driver.hasOwnFiles() ? "" : program(settings);
         for (int i = 0; i < settings.templates().size(); i++) {
             Template template = settings.templates().get(i);
             template(task, "Templates[" + i + "]", template, findings);
-            if (driver != null && !driver.hasOwnFiles() && isCommand(settings, template)) {
+            if (inTask(template.destination()).equals(program)) {
                 apply(
                         new TaskRules.Rule(
                                 "Templates[" + i + "].Perms", Severity.UNSUPPORTED, () -> executable(template)),
@@ -172,10 +173,11 @@ final class TaskCheck {
                 LIMITS);
     }
 
-    private boolean isCommand(GroupSettings.Task settings, Template template) {
+    /** Where a driver of processes looks first for the task's command; empty if it has none. */
+    private String program(GroupSettings.Task settings) {
         return settings.config().get("command") instanceof String command
-                && !command.isEmpty()
-                && inTask(template.destination()).equals(inTask(command.contains("/") ? command : "local/" + command));
+                ? inTask(command.contains("/") ? command : "local/" + command)
+                : "";
     }
 
     private String inTask(String path) {
@@ -256,7 +258,7 @@ final class TaskCheck {
             findings.add(
                     Severity.UNSUPPORTED,
                     field + ".PortLabel",
-                    "is \"" + label + "\", so the check can never pass; name a port of the group");
+                    "names no port of the group, so the check can never pass");
         }
         for (String header : check.request().headers().keySet()) {
             if (!HealthProbe.canSend(header)) {

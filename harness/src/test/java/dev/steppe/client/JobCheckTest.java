@@ -50,7 +50,7 @@ final class JobCheckTest {
             INVALID     | no signal "SIGNOPE" | '' | kill_signal = "SIGNOPE"
             INVALID     | check.command | '' | service {; check { type = "script" }; }
             UNSUPPORTED | is grpc | service {; port = "80"; check { type = "grpc" }; } | ''
-            UNSUPPORTED | "web", so the check can never pass | service {; port = "web"; check { type = "tcp" }; } | ''
+            UNSUPPORTED | so the check can never pass | service {; port = "web"; check { type = "tcp" }; } | ''
             UNSUPPORTED | service.connect | service {; connect {; sidecar_service {}; }; } | ''
             UNSUPPORTED | task "t": vault needs Vault | '' | vault {}
             UNSUPPORTED | identity.file | '' | identity { file = true }
@@ -131,6 +131,30 @@ final class JobCheckTest {
                         {"ID": "j", "Colour": "red", "TaskGroups": [{"Name": "g",
                           "Tasks": [{"Name": "t", "Driver": "plugin", "LogConfig": {"Sink": "syslog"}}]}]}
                         """).stream().map(JobFinding::text).toList());
+    }
+
+    private static List<JobFinding> findingsOfTask(String fields) {
+        return findings("""
+                {"ID": "j", "TaskGroups": [{"Name": "g", "Tasks": [{"Name": "t", "Driver": "plugin", %s}]}]}
+                """.formatted(fields));
+    }
+
+    @Test
+    void boundsWhatAJobCanCost() {
+        String service = "\"Services\": [{\"Name\": \"" + "s".repeat(500_000) + "\", \"Checks\": [%s{}]}]";
+        List<JobFinding> findings = findingsOfTask(service.formatted("{},".repeat(9_000)));
+        assertEquals(2 * JobCheck.FINDINGS_MAX + 1, findings.size());
+        findings = findingsOfTask(service.formatted("{},".repeat(10_000)));
+        assertTrue(
+                findings.get(1).text().endsWith("may have 10000 in all"),
+                findings.get(1).text());
+
+        String template = "\"Templates\": [{\"DestPath\": \"a\", \"EmbeddedTmpl\": \"{{ %s }}\"}]";
+        for (String deep : List.of(".a".repeat(200_000), "1" + "|not".repeat(200_000))) {
+            assertEquals(
+                    Severity.UNSUPPORTED,
+                    findingsOfTask(template.formatted(deep)).get(0).severity());
+        }
     }
 
     @Test

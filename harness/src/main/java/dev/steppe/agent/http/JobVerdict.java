@@ -21,7 +21,6 @@ import java.util.stream.IntStream;
  */
 record JobVerdict(List<String> errors, List<String> warnings) {
     private static final int ERROR = 500;
-    private static final int MESSAGES_MAX = 100;
     private static final JobCheck CHECK = new JobCheck();
 
     static JobVerdict of(JobRequest request, Region region) {
@@ -35,16 +34,14 @@ record JobVerdict(List<String> errors, List<String> warnings) {
         List<JobFinding> findings = CHECK.findings(reading.job());
         boolean isTolerant = findings.stream().anyMatch(finding -> finding.severity() == Severity.UNSUPPORTED)
                 && hasOtherNodes(region);
-        List<JobFinding> errors = new ArrayList<>();
-        List<JobFinding> warnings = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(reading.warnings());
         for (JobFinding finding : findings) {
             boolean isError = finding.severity() == Severity.INVALID
                     || (finding.severity() == Severity.UNSUPPORTED && !isTolerant);
-            (isError ? errors : warnings).add(finding);
+            (isError ? errors : warnings).add(finding.text());
         }
-        List<String> allWarnings = new ArrayList<>(reading.warnings());
-        allWarnings.addAll(messages(warnings));
-        return new JobVerdict(messages(errors), allWarnings);
+        return new JobVerdict(errors, warnings);
     }
 
     /** The response to a validation. */
@@ -76,14 +73,5 @@ record JobVerdict(List<String> errors, List<String> warnings) {
         return IntStream.range(0, region.nodeCount())
                 .anyMatch(ordinal ->
                         region.nodeAt(ordinal).node().equipment().drivers().isEmpty());
-    }
-
-    private static List<String> messages(List<JobFinding> findings) {
-        List<String> messages = new ArrayList<>(
-                findings.stream().limit(MESSAGES_MAX).map(JobFinding::text).toList());
-        if (findings.size() > MESSAGES_MAX) {
-            messages.add("and " + (findings.size() - MESSAGES_MAX) + " more");
-        }
-        return messages;
     }
 }

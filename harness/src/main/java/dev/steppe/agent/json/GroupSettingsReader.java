@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupSettingsReader {
     private static final long MIB = 1 << 20;
+    /** Most services, checks, templates and the like of a group and its tasks together. */
+    private static final int BLOCKS_MAX = 10_000;
+
     private static final int LOG_FILES = 10;
     private static final int LOG_FILE_MB = 10;
     private static final long CHECK_INTERVAL_MIN_MS = 1_000;
@@ -54,35 +58,34 @@ public final class GroupSettingsReader {
             "Vault", "Vault");
 
     private final String group;
-    private final List<JobFinding> findings;
+    private final Consumer<JobFinding> findings;
     /** The task that is being read; empty while it is the group or the job. */
     private String task = "";
 
-    private GroupSettingsReader(String group, List<JobFinding> findings) {
+    private int blockCount;
+
+    private GroupSettingsReader(String group, Consumer<JobFinding> findings) {
         this.group = group;
         this.findings = findings;
     }
 
     /** The settings of {@code group}. Adds a message to {@code problems} for each field that a client refuses. */
     public static GroupSettings read(JobType type, TaskGroup group, List<String> problems) {
-        List<JobFinding> findings = new ArrayList<>();
-        GroupSettings settings = inspect(type, group, findings);
-        for (JobFinding finding : findings) {
+        return inspect(type, group, finding -> {
             if (finding.severity() != Severity.IGNORED) {
                 String owner = finding.task().isEmpty() ? "" : "task " + finding.task() + ": ";
                 problems.add(owner + finding.field() + " " + finding.message());
             }
-        }
-        return settings;
+        });
     }
 
-    /** The settings of {@code group}. Adds a finding for each field that a client refuses, or does not read. */
-    public static GroupSettings inspect(JobType type, TaskGroup group, List<JobFinding> findings) {
+    /** The settings of {@code group}. Reports each field that a client refuses, or does not read. */
+    public static GroupSettings inspect(JobType type, TaskGroup group, Consumer<JobFinding> findings) {
         return new GroupSettingsReader(group.name(), findings).group(type, group);
     }
 
-    /** Adds a finding for each kept field of the job itself that a client does not read. */
-    public static void inspect(Job job, List<JobFinding> findings) {
+    /** Reports each kept field of the job itself that a client does not read. */
+    public static void inspect(Job job, Consumer<JobFinding> findings) {
         GroupSettingsReader reader = new GroupSettingsReader("", findings);
         ObjectReader fields = reader.fields(JobBlocks.JOB, job.opaque(), Opaque.NONE);
         fields.drop(DispatchedPayload.MEMBER);
@@ -92,11 +95,11 @@ public final class GroupSettingsReader {
     private GroupSettings group(JobType type, TaskGroup group) {
         ObjectReader fields = fields(JobBlocks.GROUP, group.opaque(), group.loose());
         refuse(fields, UNSUPPORTED_OF_GROUP);
-        Restart restart = restart(fields.part("RestartPolicy"), usual(type));
+        Restart restart = restart(fields.part("RestartPolicy"), defaultRestart(type));
         long shutdownDelayMs = fields.timeMs("ShutdownDelay", 0);
         List<Service> services = services(fields);
         // Clients read nothing in these. Opening them names their fields in the findings, not only the blocks.
-        fields.objects("Networks");
+        blocks(fields, "Networks");
         fields.part("Scaling");
         finish(fields);
         TreeMap<String, GroupSettings.Task> tasks = new TreeMap<>();
@@ -123,6 +126,17 @@ public final class GroupSettingsReader {
         return new ObjectReader(new Json.Obj(fields, Json.Place.START), "", Problems.forgiving());
     }
 
+    /** A list of blocks; none once the group has too many. */
+    private List<ObjectReader> blocks(ObjectReader owner, String name) {
+        int count = owner.take(name) instanceof Json.Arr list ? list.items().size() : 0;
+        if (blockCount + count > BLOCKS_MAX) {
+            owner.problem(name, "has " + count + " blocks; a group and its tasks may have " + BLOCKS_MAX + " in all");
+            return List.of();
+        }
+        blockCount += count;
+        return owner.objects(name);
+    }
+
     /** Reports the malformed fields of a job, group or task, and those that nothing has read. */
     private void finish(ObjectReader owner) {
         owner.problems().found().forEach(problem -> add(Severity.INVALID, problem.field(), problem.breach()));
@@ -131,7 +145,7 @@ public final class GroupSettingsReader {
     }
 
     private void add(Severity severity, String field, String message) {
-        findings.add(new JobFinding(severity, group, task, field, message));
+        findings.accept(new JobFinding(severity, group, task, field, message));
     }
 
     private void unsupported(ObjectReader owner, String name, String message) {
@@ -152,14 +166,14 @@ public final class GroupSettingsReader {
                 task.timeMs("ShutdownDelay", 0),
                 restart,
                 new Logs(logMaxBytes),
-                task.objects("Artifacts").stream()
+                blocks(task, "Artifacts").stream()
                         .map(GroupSettingsReader::artifact)
                         .toList(),
-                task.objects("Templates").stream()
+                blocks(task, "Templates").stream()
                         .map(GroupSettingsReader::template)
                         .toList(),
                 services(task),
-                task.objects("VolumeMounts").stream().map(this::mount).toList(),
+                blocks(task, "VolumeMounts").stream().map(this::mount).toList(),
                 task.part("DispatchPayload").text("File", ""));
     }
 
@@ -191,7 +205,7 @@ public final class GroupSettingsReader {
 
     /** An identity that no file or variable shows to the task is of no consequence. */
     private void refuseIdentities(ObjectReader task) {
-        List<ObjectReader> identities = new ArrayList<>(task.objects("Identities"));
+        List<ObjectReader> identities = new ArrayList<>(blocks(task, "Identities"));
         identities.add(task.part("Identity"));
         for (ObjectReader identity : identities) {
             for (String shownAs : List.of("Env", "File")) {
@@ -205,7 +219,7 @@ public final class GroupSettingsReader {
         }
     }
 
-    private static Restart usual(JobType type) {
+    private static Restart defaultRestart(JobType type) {
         boolean isBatch = type == JobType.BATCH || type == JobType.SYSBATCH;
         return isBatch ? new Restart(3, 24 * 3_600_000L, 15_000, false) : new Restart(2, 30 * 60_000L, 15_000, false);
     }
@@ -269,7 +283,7 @@ public final class GroupSettingsReader {
 
     private List<Service> services(ObjectReader owner) {
         List<Service> services = new ArrayList<>();
-        for (ObjectReader service : owner.objects("Services")) {
+        for (ObjectReader service : blocks(owner, "Services")) {
             if (service.has("Connect")) {
                 unsupported(service, "Connect", "needs Consul, which clients do not have; remove it");
             }
@@ -281,17 +295,29 @@ public final class GroupSettingsReader {
                             + JsonText.printable(service.text("Name", "")) + "\" is not registered "
                             + (provider.equals("nomad") ? "in any catalog" : "in Consul")
                             + "; clients only run its checks");
-            List<Check> checks = new ArrayList<>();
-            for (ObjectReader check : service.objects("Checks")) {
-                checks.add(check(check, service));
-            }
+            List<Check> checks = checks(service);
             services.add(new Service(service.text("Name", ""), service.text("PortLabel", ""), checks));
         }
         return services;
     }
 
-    /** What the check does not say, its service may. */
-    private Check check(ObjectReader check, ObjectReader service) {
+    /** What a service says for those of its checks that do not. */
+    private record CheckDefaults(String name, String task, Effect effect, CheckRestart restart) {}
+
+    private List<Check> checks(ObjectReader service) {
+        List<ObjectReader> checks = blocks(service, "Checks");
+        if (checks.isEmpty()) {
+            return List.of();
+        }
+        CheckDefaults defaults = new CheckDefaults(
+                "service: \"" + service.text("Name", "") + "\" check",
+                service.text("TaskName", ""),
+                service.word("OnUpdate", Effect.class, Effect.REQUIRE_HEALTHY),
+                restart(service.part("CheckRestart"), NO_RESTART));
+        return checks.stream().map(check -> check(check, defaults)).toList();
+    }
+
+    private Check check(ObjectReader check, CheckDefaults defaults) {
         String kind = check.keyword("Type", "");
         if (!List.of("tcp", "http", "script").contains(kind)) {
             add(
@@ -313,18 +339,18 @@ public final class GroupSettingsReader {
         List<String> command = new ArrayList<>(List.of(check.text("Command", "")));
         command.addAll(check.texts("Args", List.of()));
         return new Check(
-                check.text("Name", "service: \"" + service.text("Name", "") + "\" check"),
+                check.text("Name", defaults.name()),
                 kind,
                 check.text("PortLabel", ""),
-                check.text("TaskName", service.text("TaskName", "")),
+                check.text("TaskName", defaults.task()),
                 request,
                 command,
                 Math.max(CHECK_INTERVAL_MIN_MS, check.timeMs("Interval", 10_000)),
                 Math.max(1, check.timeMs("Timeout", 2_000)),
                 Math.max(1, check.count("SuccessBeforePassing", 1)),
                 Math.max(1, check.count("FailuresBeforeCritical", 1)),
-                check.word("OnUpdate", Effect.class, service.word("OnUpdate", Effect.class, Effect.REQUIRE_HEALTHY)),
-                restart(check.part("CheckRestart"), restart(service.part("CheckRestart"), NO_RESTART)));
+                check.word("OnUpdate", Effect.class, defaults.effect()),
+                restart(check.part("CheckRestart"), defaults.restart()));
     }
 
     private static CheckRestart restart(ObjectReader restart, CheckRestart whenAbsent) {
