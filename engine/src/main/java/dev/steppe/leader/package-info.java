@@ -1,6 +1,6 @@
 /**
  * What does a leader do? It leases evaluations to planners, verifies and commits their plans, watches deployments,
- * heartbeats and periodic jobs, collects old rows, and answers clients and other regions.
+ * heartbeats and periodic jobs, collects old rows, removes dead servers, and answers clients and other regions.
  *
  * <p>{@link dev.steppe.leader.LeaderAgent} owns the state, except that of the planner, applier and watcher agents. It
  * is built from a view when a server starts to lead and dropped when it stops. Not here: threads, clocks and

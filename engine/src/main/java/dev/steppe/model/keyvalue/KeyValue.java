@@ -5,7 +5,7 @@ import dev.steppe.model.job.Opaque;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A value that operators or agents keep in the state of a region; the engine does not read it.
+ * A value that operators or agents keep in the state of a region, as bytes; its table says what they mean.
  *
  * @param key a path such as {@code namespace/web}
  * @param createIndex the log entry that created the key; a later one if the key was deleted in between

@@ -1,6 +1,6 @@
 /**
- * Values that operators and agents keep in the state of a region under keys of their choice. The engine stores them and
- * does not read them.
+ * Values that operators and agents keep in the state of a region, as bytes under keys. Not here: what the bytes mean
+ * ({@code keyvalue}).
  */
 @NullMarked
 package dev.steppe.model.keyvalue;

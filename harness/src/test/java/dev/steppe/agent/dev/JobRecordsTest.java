@@ -88,6 +88,14 @@ final class JobRecordsTest {
         assertEquals(404, client.get("/v1/job/long/submission").status());
     }
 
+    @Test
+    void keepsAFileForWhichTheEntryOfItsJobHasNoRoom() throws Exception {
+        String meta = "\"Meta\": {\"a\": \"" + "y".repeat(60_000) + "\"},";
+        String source = "x".repeat(999_000);
+        client.write("/v1/jobs", ApiJobs.service("large", 1, 1, meta).replace("job {}", source));
+        assertEquals(source.length(), source("large", "").length());
+    }
+
     /** The index of the list of variables is that of the table in which all of this is kept. */
     @Test
     void filesAndEventsGoWithTheJob() throws Exception {

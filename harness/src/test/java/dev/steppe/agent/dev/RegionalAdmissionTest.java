@@ -3,6 +3,7 @@ package dev.steppe.agent.dev;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
@@ -72,6 +73,14 @@ final class RegionalAdmissionTest {
         assertRefusedByWest("second", "uses driver \"raw_exec\"");
         west.write("/v1/namespace/team", "{}");
         east.write("/v1/jobs?namespace=team", ApiJobs.service("third", 1, 1, REGIONS));
+    }
+
+    @Test
+    void theLongestSourceReachesTheOtherRegion() throws Exception {
+        String source = "x".repeat(999_900);
+        east.write("/v1/jobs", ApiJobs.service("long", 1, 1, REGIONS).replace("job {}", source));
+        JsonNode stored = west.read("/v1/job/long/submission");
+        assertEquals(source.length(), stored.path("Source").asText().length());
     }
 
     @Test
