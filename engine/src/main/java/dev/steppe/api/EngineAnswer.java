@@ -1,8 +1,5 @@
 package dev.steppe.api;
 
-import dev.steppe.model.refusal.Refusal;
-import org.jspecify.annotations.Nullable;
-
 /** The outcome of a request. */
 public sealed interface EngineAnswer {
     /**
@@ -13,34 +10,11 @@ public sealed interface EngineAnswer {
      */
     record Accepted(long index, long version) implements EngineAnswer {}
 
-    /** Nothing changed. */
-    record Refused(Refusal refusal) implements EngineAnswer {
-        /** A refusal of which only the message is known. */
-        public Refused(String sentence) {
-            this(Refusal.ofMessage(sentence));
-        }
-
-        /** The message of the refusal: what is wrong, where, and what to do. */
-        public String sentence() {
-            return refusal.message();
-        }
-
-        /** Compares messages, so that it does not matter which constructor was used. */
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Refused that && sentence().equals(that.sentence());
-        }
-
-        @Override
-        public int hashCode() {
-            return sentence().hashCode();
-        }
-
-        @Override
-        public String toString() {
-            return "Refused[sentence=" + sentence() + "]";
-        }
-    }
+    /**
+     * Nothing changed; the sentence names what is wrong, where, and what to do. Its only component stays a text,
+     * because programs match on it with record patterns.
+     */
+    record Refused(String sentence) implements EngineAnswer {}
 
     /** Back-pressure: the request was not taken; try again later. */
     record Busy() implements EngineAnswer {}

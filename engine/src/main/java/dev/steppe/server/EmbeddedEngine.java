@@ -113,8 +113,7 @@ final class EmbeddedEngine implements Engine {
         for (int i = 0; i < all.size(); i++) {
             String breach = NodeRules.refusal(all.subList(i, i + 1));
             if (!breach.isEmpty()) {
-                return CompletableFuture.completedFuture(new EngineAnswer.Refused(
-                        Refusal.of(RefusalCode.NODE_INVALID, "node " + i + " of " + all.size() + ": " + breach)));
+                return refused(RefusalCode.NODE_INVALID, "node " + i + " of " + all.size() + ": " + breach);
             }
         }
         return registerFrom(all, 0, new EngineAnswer.Accepted(0, -1));
@@ -139,7 +138,8 @@ final class EmbeddedEngine implements Engine {
         boolean isRegistering = !leader.isRecovered() || pendingRegistrations.has(nodeId);
         return isRegistering || server.view().node(nodeId) != null
                 ? new EngineAnswer.Accepted(0, -1)
-                : new EngineAnswer.Refused(CommandRules.notRegistered(List.of(nodeId)));
+                : new EngineAnswer.Refused(
+                        CommandRules.notRegistered(List.of(nodeId)).message());
     }
 
     @Override
@@ -172,7 +172,8 @@ final class EmbeddedEngine implements Engine {
     }
 
     private static CompletableFuture<EngineAnswer> refused(RefusalCode code, Object... arguments) {
-        return CompletableFuture.completedFuture(new EngineAnswer.Refused(Refusal.of(code, arguments)));
+        return CompletableFuture.completedFuture(
+                new EngineAnswer.Refused(Refusal.of(code, arguments).message()));
     }
 
     @Override

@@ -187,7 +187,7 @@ final class LeaderClient {
             return new EngineAnswer.Accepted(accepted.index(), accepted.version());
         }
         if (answer instanceof GatewayMessage.Refused refused) {
-            return new EngineAnswer.Refused(refused.refusal());
+            return new EngineAnswer.Refused(refused.sentence());
         }
         if (answer instanceof GatewayMessage.ConditionFailed failed) {
             return new EngineAnswer.Refused(failed.sentence());
