@@ -2,7 +2,10 @@ package dev.steppe.fsm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.codec.CommandCodec;
+import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.job.Job;
@@ -14,9 +17,11 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History.Transition;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateSamples;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Commands that carry the options of a request. */
@@ -73,6 +78,18 @@ final class CommandOptionsTest {
         assertEquals(Drains.Outcome.CANCELLED, last.outcome());
         assertEquals(Map.of("message", "done", "by", "me"), last.meta());
         assertEquals(Eligibility.ELIGIBLE, world.state().node("n").eligibility());
+    }
+
+    @Test
+    void announcesASkippedDelayByFourUnsetFlags() throws MalformedBytes {
+        Command mark = new Command.MarkAllocations(
+                List.of(), new Transition(true, false, false, false, true), Evaluation.Trigger.ALLOC_STOP);
+        CommandCodec codec = new CommandCodec();
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        int lengthBytes = codec.encode(mark, buffer, 0);
+        String hex = HexFormat.of().formatHex(buffer.byteArray(), 0, lengthBytes);
+        assertTrue(hex.contains("1000" + "01" + "00000000" + "01000000"), hex); // Code, no ids; a transition.
+        assertEquals(mark, codec.decode(buffer, 0, lengthBytes));
     }
 
     @Test

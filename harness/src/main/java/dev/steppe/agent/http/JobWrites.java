@@ -179,7 +179,10 @@ final class JobWrites {
         Region region = region(call, request.region(), job.multiregion());
         JobRequest.Origin origin = request.origin();
         if (origin != null) {
-            job = RegionalCopy.submissionOf(job, origin, call.regions());
+            job = RegionalCopy.submissionOf(
+                    job,
+                    origin,
+                    call.regions().has(origin.region()) ? call.regions().named(origin.region()) : region);
         }
         JobVerdict verdict = JobVerdict.of(request, region);
         verdict.refuseErrors();
@@ -452,7 +455,14 @@ final class JobWrites {
 
     /** The current version of the job that the path names. */
     static JobVersion existing(Call call, Operation operation) {
-        JobVersion row = call.region().feed().state().view().job(call.job());
+        StateView view = call.region().feed().state().view();
+        JobVersion row = view.job(call.job());
+        if (row == null && view.staged(call.job()) != null) {
+            throw new RequestRefused(
+                    BAD_REQUEST,
+                    "job " + call.job().id() + " waits for its turn in region "
+                            + call.region().name() + ": try again when it has started there");
+        }
         if (row == null) {
             throw call.region().refused(Refusal.of(RefusalCode.JOB_NOT_FOUND, call.job()), operation);
         }

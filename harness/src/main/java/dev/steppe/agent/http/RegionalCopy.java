@@ -52,27 +52,46 @@ final class RegionalCopy {
         }
     }
 
-    /** The submission that leaves every region its own values; {@code read} itself unless it lists its origin. */
-    static Job submissionOf(Job read, JobRequest.Origin origin, Regions reachable) {
-        Multiregion regions = read.multiregion();
-        RegionSpec block = blockOf(read, origin.region());
-        if (regions == null || block == null) {
-            return read;
-        }
-        if (!reachable.has(origin.region())) {
-            throw new RequestRefused(
-                    BAD_REQUEST,
-                    "job " + read.key().id() + " was read from region " + origin.region()
-                            + " and has its counts: submit it to that region");
-        }
-        Job stored = new JobWriter(
-                        reachable.named(origin.region()).feed().state().rows())
+    /**
+     * The submission that leaves every region its own values; {@code read} itself unless it lists its origin.
+     *
+     * @param region the origin; another region of the job if that is not of this process
+     */
+    static Job submissionOf(Job read, JobRequest.Origin origin, Region region) {
+        Job copy = new JobWriter(region.feed().state().rows())
                 .versions(read.key()).stream()
                         .filter(row -> row.version() <= origin.version())
                         .map(JobVersion::spec)
                         .findFirst()
                         .orElse(null);
-        return new RegionalCopy(read, regions, block, stored).submission();
+        return region.name().equals(origin.region())
+                ? submissionOf(read, origin.region(), copy)
+                : submissionElsewhere(read, origin.region(), copy);
+    }
+
+    private static Job submissionOf(Job read, String origin, @Nullable Job copy) {
+        Multiregion regions = read.multiregion();
+        RegionSpec block = blockOf(read, origin);
+        return regions == null || block == null ? read : new RegionalCopy(read, regions, block, copy).submission();
+    }
+
+    /** The copy of another region has the same submission, but not the counts to which the origin was scaled. */
+    static Job submissionElsewhere(Job read, String origin, @Nullable Job otherCopy) {
+        Job submission = otherCopy == null ? null : Interpolation.submissionOf(otherCopy);
+        RegionSpec block = submission == null ? null : blockOf(submission, origin);
+        if (submission == null || block == null || read.multiregion() == null) {
+            return submissionOf(read, origin, null);
+        }
+        for (TaskGroup group : read.groups()) {
+            int before = countIn(submission, group);
+            if (before > 0 && group.count() != before) {
+                throw new RequestRefused(
+                        BAD_REQUEST,
+                        "group \"" + group.name() + "\" may have the count to which it was scaled in region " + origin
+                                + ", where the job was read: send the job to that region");
+            }
+        }
+        return submissionOf(read, origin, Interpolation.restorableCopyFor(submission, block, List.of()));
     }
 
     private static @Nullable RegionSpec blockOf(Job job, String region) {

@@ -61,6 +61,7 @@ final class ScalingRoutes {
                                 Field.flag("Error"),
                                 Field.object("Meta"),
                                 Field.number("JobModifyIndex"),
+                                Field.flag("EnforceIndex"),
                                 JobWrites.POLICY_OVERRIDE));
     }
 
@@ -165,7 +166,11 @@ final class ScalingRoutes {
     private Command.ScaleGroup command(Call call, String group, int count, JsonNode body) {
         long checkIndex = body.path("JobModifyIndex").asLong(0);
         return new Command.ScaleGroup(
-                call.job(), group, count, checkIndex == 0 ? Command.ANY_INDEX : checkIndex, wallClock.getAsLong());
+                call.job(),
+                group,
+                count,
+                checkIndex != 0 || body.path("EnforceIndex").asBoolean() ? checkIndex : Command.ANY_INDEX,
+                wallClock.getAsLong());
     }
 
     /** Adds an event in an entry of its own, by compare-and-set with retries. */

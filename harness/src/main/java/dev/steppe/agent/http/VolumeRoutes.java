@@ -296,6 +296,9 @@ final class VolumeRoutes {
             throw Description.refusal("the node is simulated, and has no directories");
         }
         wanted.refuseIfSet("Parameters", "the plugin " + PLUGIN + " takes none; every task may write the directory");
+        if (wanted.text("ID").isEmpty()) {
+            wanted.refuseIfSet("HostPath", "the client chooses the directory; register one that exists");
+        }
         return store(call, wanted, node, "");
     }
 

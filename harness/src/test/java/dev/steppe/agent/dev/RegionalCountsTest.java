@@ -147,6 +147,21 @@ final class RegionalCountsTest {
     }
 
     @Test
+    void saysWhyAJobThatHasNotStartedInARegionCannotBeScaledThere() throws Exception {
+        client.write("/v1/jobs", ApiJobs.service("first", 0, 1, REGIONS.replace("[\"*\", \"e\"]", "[\"nowhere\"]")));
+        client.await(
+                "/v1/job/first/deployment?region=west",
+                row -> row.path("Status").asText().equals("pending"));
+        assertEquals(
+                "job first waits for its turn in region west: try again when it has started there",
+                client.send(
+                                "PUT",
+                                "/v1/job/first/scale?region=west",
+                                "{\"Target\": {\"Group\": \"app\"}, \"Count\": 2}")
+                        .text());
+    }
+
+    @Test
     void showsTheCountThatAWaitingRegionWillRun() throws Exception {
         rollOut("waiting", ApiJobs.service("waiting", 0, 1, REGIONS));
         scale("waiting", "west", 3);
