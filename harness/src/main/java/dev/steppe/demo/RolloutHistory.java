@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -155,6 +156,21 @@ final class RolloutHistory {
             }
         }
         return count;
+    }
+
+    /**
+     * Whether all allocations of {@code version} are healthy in a region whose leader has not yet recorded that. Until
+     * then the region refuses a release.
+     */
+    boolean isCompletionPending(long version) {
+        return regions().stream()
+                .map(this::view)
+                .filter(Objects::nonNull)
+                .flatMap(view -> view.deploymentsOfJob(job).stream())
+                .filter(deployment -> deployment.version().jobVersion() == version)
+                .anyMatch(deployment -> deployment.status() == DeploymentStatus.RUNNING
+                        && deployment.isHealthy()
+                        && !deployment.isBaking());
     }
 
     /** Regions in the order in which they began with {@code version}; two that began at once in list order. */

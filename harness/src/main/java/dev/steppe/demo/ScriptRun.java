@@ -94,6 +94,9 @@ public final class ScriptRun {
                 LockSupport.parkNanos(POLL_NS);
             }
         }
+        if (step.verb() == ScriptVerb.RELEASE) {
+            isReached(regions, () -> !history.isCompletionPending(version));
+        }
         String refusal = operator.carryOut(step);
         if (operator.version() != version) {
             version = operator.version();
