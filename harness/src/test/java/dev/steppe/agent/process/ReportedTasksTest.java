@@ -264,9 +264,8 @@ final class ReportedTasksTest {
                 "Services": [{"Name": "web", "Provider": "nomad", "PortLabel": "http", "Checks": [
                   {"Name": "ready", "Type": "tcp", "Interval": "1s", "Timeout": "1s", "OnUpdate": "ignore"}]}],
                 """, task("main", "exec sleep 600", ""));
-        JsonNode checks = api.read(
-                "/v1/client/allocation/" + running("checked").path("ID").asText() + "/checks");
-        assertEquals(List.of("readiness"), checks.findValuesAsText("Mode"));
+        String checks = "/v1/client/allocation/" + running("checked").path("ID").asText() + "/checks";
+        Eventually.equal(List.of("readiness"), () -> api.read(checks).findValuesAsText("Mode"));
     }
 
     @Test
