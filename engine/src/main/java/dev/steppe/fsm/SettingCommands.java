@@ -6,6 +6,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.volume.Volume;
@@ -52,18 +53,19 @@ final class SettingCommands {
         if (!entry.state().follows(ApplyRule.KEEPS_KEY_VALUES)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
-        if (name.equals(Job.ALL_POOL) || name.equals(Job.DEFAULT_POOL)) {
+        // Tools expect every use of the pool in the refusal; level 1 names the first reason only.
+        boolean namesAllUses = entry.state().follows(ApplyRule.JOBS_PASS_ADMISSION);
+        boolean isBuiltIn = name.equals(Job.ALL_POOL) || name.equals(Job.DEFAULT_POOL);
+        String nodeId = firstNodeIn(entry, name);
+        JobKey user = userOf(entry, name);
+        if (isBuiltIn && (!namesAllUses || (nodeId == null && user == null))) {
             return entry.refused(RefusalCode.POOL_BUILT_IN, name);
         }
-        for (int ordinal = 0; ordinal < entry.state().nodeCount(); ordinal++) {
-            if (entry.state().nodeAt(ordinal).node().nodePool().equals(name)) {
-                return entry.refused(
-                        RefusalCode.POOL_HAS_NODES,
-                        name,
-                        entry.state().nodeAt(ordinal).node().id());
-            }
+        if (nodeId != null) {
+            return user != null && namesAllUses
+                    ? entry.refused(RefusalCode.POOL_HAS_JOBS_AND_NODES, name, user, nodeId)
+                    : entry.refused(RefusalCode.POOL_HAS_NODES, name, nodeId);
         }
-        JobKey user = userOf(entry, name);
         if (user != null) {
             return entry.refused(RefusalCode.POOL_HAS_JOBS, name, user);
         }
@@ -72,6 +74,16 @@ final class SettingCommands {
         }
         entry.state().dropPool(name);
         return entry.done();
+    }
+
+    private static @Nullable String firstNodeIn(EntryTx entry, String pool) {
+        for (int ordinal = 0; ordinal < entry.state().nodeCount(); ordinal++) {
+            Node node = entry.state().nodeAt(ordinal).node();
+            if (pool.equals(Job.ALL_POOL) || node.nodePool().equals(pool)) {
+                return node.id();
+            }
+        }
+        return null;
     }
 
     /** The first job that names the pool and is under way, staged, or a running parent; null if there is none. */

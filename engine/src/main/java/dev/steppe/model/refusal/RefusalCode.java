@@ -206,6 +206,9 @@ public enum RefusalCode {
     POOL_BUILT_IN(Category.WRONG_STATE, "node pool {pool} is built in and cannot be removed"),
     POOL_HAS_NODES(Category.WRONG_STATE, "node pool {pool} has node {node}; move its nodes to another pool first"),
     POOL_HAS_JOBS(Category.WRONG_STATE, "node pool {pool} is used by job {job}; stop the job first"),
+    POOL_HAS_JOBS_AND_NODES(
+            Category.WRONG_STATE,
+            "node pool {pool} is used by job {job} and has node {node}; stop the job and move the nodes first"),
     POOL_NOT_FOUND(Category.NOT_FOUND, "node pool {pool} does not exist"),
     VOLUME_WITHOUT_ID(Category.WRONG_STATE, "a volume needs a namespace and an id"),
     VOLUME_KIND_CHANGED(Category.WRONG_STATE, "volume {volume} is a {kind} volume and cannot become another kind"),

@@ -8,6 +8,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.RolloutVerb;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The status and the words with which the API answers a refusal. Tools match on both, so they are those of Nomad
@@ -172,6 +173,8 @@ final class RefusalResponses {
             case POOL_BUILT_IN -> words(ERROR, "deleting node pool \"{pool}\" is not allowed");
             case POOL_NOT_WRITABLE -> words(BAD_REQUEST, "modifying node pool \"{pool}\" is not allowed");
             case POOL_HAS_JOBS -> inUse("node pool \"{pool}\" has non-terminal jobs");
+            case POOL_HAS_JOBS_AND_NODES ->
+                inUse("node pool \"{pool}\" has non-terminal jobs", "node pool \"{pool}\" has nodes");
             case POOL_HAS_NODES -> inUse("node pool \"{pool}\" has nodes");
             default -> own();
         };
@@ -230,8 +233,12 @@ final class RefusalResponses {
         return RequestRefused.of(ERROR, List.of(refusal.fill(template, ids)));
     }
 
-    private RequestRefused inUse(String template) {
-        return RequestRefused.of(ERROR, List.of(refusal.fill(template, ids) + " in regions: [" + region + "]"));
+    private RequestRefused inUse(String... templates) {
+        return RequestRefused.of(
+                ERROR,
+                Stream.of(templates)
+                        .map(template -> refusal.fill(template, ids) + " in regions: [" + region + "]")
+                        .toList());
     }
 
     private RequestRefused own() {

@@ -154,7 +154,7 @@ final class NamespaceTest {
         client.done("DELETE", "/v1/node/pool/gpu", "");
         assertEquals(404, client.get("/v1/node/pool/gpu").status());
         refuses("DELETE", "/v1/node/pool/gpu", "", "node pool gpu not found");
-        refuses("DELETE", "/v1/node/pool/default", "", "deleting node pool \"default\" is not allowed");
+        refuses("DELETE", "/v1/node/pool/default", "", "* node pool \"default\" has nodes in regions: [global]");
         refuses("PUT", "/v1/node/pools", "{\"Name\": \"all\"}", "modifying node pool \"all\" is not allowed");
         refuses(
                 "PUT",
