@@ -5,8 +5,6 @@ import dev.steppe.agent.snapshot.SnapshotUpload;
 import dev.steppe.agent.snapshot.SnapshotWriter;
 import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.command.Command;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import dev.steppe.state.StateView;
@@ -14,10 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -26,7 +22,6 @@ final class SnapshotRoutes {
     static final String PATH = "/v1/operator/snapshot";
 
     private static final int SAVES_MAX = 4;
-    private static final int CHUNK_BYTES = 256 << 10;
     /** A restore has the present state, the image and its rows in memory, and rows take several times their image. */
     private static final long STATE_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
     /** What gzip and tar add to a state that cannot be compressed is far less. */
@@ -35,8 +30,6 @@ final class SnapshotRoutes {
     private static final long LOST_ENTRIES_PER_MS = 10;
     /** Keeps a wrong clock from using up the indexes. */
     private static final long AGE_MAX_MS = TimeUnit.DAYS.toMillis(365);
-    /** The region answers long before, unless this agent is closed meanwhile. */
-    private static final long COMMIT_MAX_MINUTES = 10;
 
     private static final int BAD_REQUEST = 400;
     private static final int TOO_MANY = 429;
@@ -102,7 +95,7 @@ final class SnapshotRoutes {
         Region region = call.region();
         StateView view = call.query().flag("stale")
                 ? region.access().view()
-                : await(region.newestState()).view();
+                : SnapshotSubmission.await(region.newestState()).view();
         long term = region.access().status().term() + view.shift().term();
         SnapshotWriter writer = new SnapshotWriter(region.name(), view, term, wallClock.getAsLong());
         HttpServer.Stream stream = exchange.stream(
@@ -128,7 +121,7 @@ final class SnapshotRoutes {
             }
             Preview preview = preview(region, upload.load());
             long ageMs = Math.max(0, Math.min(AGE_MAX_MS, wallClock.getAsLong() - upload.savedAtMs()));
-            long index = replaceState(region, upload, preview.index() + ageMs * LOST_ENTRIES_PER_MS);
+            long index = new SnapshotSubmission(region).restore(upload, preview.index() + ageMs * LOST_ENTRIES_PER_MS);
             log(System.Logger.Level.INFO, "region " + region.name() + " was restored to entry " + preview.index());
             preview.warnings().forEach(warning -> log(System.Logger.Level.WARNING, warning));
             return () ->
@@ -149,25 +142,6 @@ final class SnapshotRoutes {
             return new Preview(
                     state.index(), List.of("the restored variables cannot be read yet: " + fault.getMessage()));
         }
-    }
-
-    /** Returns the index at which the region continues. */
-    private static long replaceState(Region region, SnapshotUpload upload, long minIndex) throws IOException {
-        long uploadId = ThreadLocalRandom.current().nextLong();
-        int chunkCount = 0;
-        for (byte[] chunk = upload.read(0, CHUNK_BYTES);
-                chunk.length > 0;
-                chunk = upload.read((long) ++chunkCount * CHUNK_BYTES, CHUNK_BYTES)) {
-            await(region.propose(new Command.StageSnapshot(uploadId, chunkCount, Opaque.of(chunk))));
-        }
-        return await(region.propose(new Command.RestoreSnapshot(uploadId, chunkCount, minIndex)))
-                .index();
-    }
-
-    private static <T> T await(CompletionStage<T> stage) {
-        return stage.toCompletableFuture()
-                .orTimeout(COMMIT_MAX_MINUTES, TimeUnit.MINUTES)
-                .join();
     }
 
     private static void log(System.Logger.Level level, String message) {

@@ -169,6 +169,9 @@ final class RegionRestoreTest {
                         .await("/v1/nodes", nodes -> !nodes.isEmpty())
                         .at("/0/Name")
                         .asText());
+        Eventually.equal(
+                address(1),
+                () -> LocalAgents.ready(first).read("/v1/status/leader").asText());
         AgentProcess second = agents.start("second", server(2, "joins = true", 1, 2));
         add(first, 2);
         assertEquals(

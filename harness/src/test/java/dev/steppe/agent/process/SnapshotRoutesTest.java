@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -228,6 +229,36 @@ final class SnapshotRoutesTest {
         api.done("DELETE", "/v1/job/saved", "");
         api.done("DELETE", "/v1/job/next", "");
         Eventually.equal(0L, this::taskCount);
+    }
+
+    @Test
+    @Tag("campaign")
+    void restoresAlthoughTheLeaderEndsMeanwhile() throws Exception {
+        Path keys = directory.resolve("keys");
+        VariableKeys.create(keys);
+        List<AgentProcess> servers = startThree(keys);
+        ApiClient api = LocalAgents.ready(servers.get(0));
+        for (int i = 0; i < 60; i++) {
+            put(api, "large-" + i, "x".repeat(50_000));
+        }
+        done("save", servers.get(0), file);
+        put(api, "later", "value");
+        String leader = api.await("/v1/status/leader", place -> !place.asText().isEmpty())
+                .asText();
+        int leading = (Integer.parseInt(leader.substring(leader.indexOf(':') + 1)) - port) / 2;
+        AgentProcess follower = servers.get((leading + 1) % 3);
+        ApiClient survivor = LocalAgents.ready(follower);
+        Callable<Long> applied = () ->
+                survivor.read("/v1/agent/self").at("/stats/raft/applied_index").asLong();
+        long before = applied.call();
+        FutureTask<Integer> restore = new FutureTask<>(() -> snapshot("restore", follower, file));
+        new Thread(restore).start();
+
+        Eventually.value(applied, index -> index > before);
+        agents.end(servers.get(leading));
+
+        assertEquals(0, restore.get(), () -> output);
+        survivor.await("/v1/vars", variables -> variables.size() == 60);
     }
 
     private List<AgentProcess> startThree(Path keys) throws OperatingFault, IOException {

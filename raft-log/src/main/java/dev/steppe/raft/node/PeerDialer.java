@@ -33,7 +33,7 @@ final class PeerDialer {
     private final IntFunction<List<Link>> linked;
     private final @Nullable Dialled[] diallings = new Dialled[NodeMailboxes.MEMBER_ID_MAX + 1];
     private final @Nullable Trial[] trials = new Trial[NodeMailboxes.MEMBER_ID_MAX + 1];
-    private volatile boolean hasChanged;
+    private volatile boolean hasChanged = true;
 
     /**
      * A member that is dialled.
@@ -119,6 +119,11 @@ final class PeerDialer {
             return null;
         }
         hasChanged = false;
+        Membership addressed = withOwnAddress(inForce);
+        if (addressed != null) {
+            hasChanged = true;
+            return addressed;
+        }
         for (Membership.Server server : inForce.servers()) {
             Link link = linkTo(server);
             String announced = link == null ? "" : link.peerAddress();
@@ -132,6 +137,17 @@ final class PeerDialer {
                 }
             } else {
                 tryAddress(server, link);
+            }
+        }
+        return null;
+    }
+
+    /** A log that began without a network has no port for this member, and no other member to report one. */
+    private @Nullable Membership withOwnAddress(Membership inForce) {
+        Membership.Server known = inForce.find(memberId);
+        for (Member member : configured) {
+            if (member.id() == memberId && member.port() > 0 && known != null && known.port() == 0) {
+                return withAddress(inForce, memberId, member.address());
             }
         }
         return null;
