@@ -56,9 +56,12 @@ public final class JobCheck {
             policies(job.type(), group, ofGroup);
             TaskCheck check = new TaskCheck(job, group);
             if (group.name().equals(job.groups().get(0).name())) {
-                check.targets("Meta", job.meta(), new Findings(findings, "", ""));
+                Findings ofJob = new Findings(findings, "", "");
+                check.targets("Meta", job.meta(), ofJob);
+                check.conditions(job.constraints(), job.preferences(), ofJob);
             }
             check.targets("Meta", group.meta(), ofGroup);
+            check.conditions(group.constraints(), group.preferences(), ofGroup);
             check.services(settings.services(), group.tasks().size() == 1, ofGroup);
             for (Task task : group.tasks()) {
                 check.task(

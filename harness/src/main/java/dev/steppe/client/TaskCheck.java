@@ -13,6 +13,9 @@ import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
 import dev.steppe.client.template.TemplateUses;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.condition.Preferences;
+import dev.steppe.model.condition.Spread;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
@@ -112,6 +115,7 @@ final class TaskCheck {
             }
         }
         services(settings.services(), true, findings);
+        conditions(task.constraints(), new Preferences(task.affinities(), List.of()), findings);
         targets("Meta", task.meta(), findings);
         targets("Env", task.env(), findings);
         targets("Config", settings.config(), findings);
@@ -268,8 +272,20 @@ final class TaskCheck {
         }
     }
 
-    /** Warns of what the texts within {@code value} expect of a node, and no client provides. */
-    void targets(String field, Map<String, ?> value, Findings findings) {
+    /** Warns of conditions on attributes that no client reports. */
+    void conditions(List<Constraint> constraints, Preferences preferences, Findings findings) {
+        targets("Constraints", constraints.stream().map(Constraint::left).toList(), findings);
+        targets(
+                "Affinities",
+                preferences.affinities().stream()
+                        .map(affinity -> affinity.condition().left())
+                        .toList(),
+                findings);
+        targets("Spreads", preferences.spreads().stream().map(Spread::attribute).toList(), findings);
+    }
+
+    /** Warns of what the texts within a map or list expect of a node, and no client provides. */
+    void targets(String field, Object value, Findings findings) {
         String text = String.join("\n", texts(value).toList());
         SortedSet<String> targets = new TreeSet<>();
         for (int start = text.indexOf(TARGET); start >= 0; ) {

@@ -106,6 +106,30 @@ final class OperatorCommandsTest {
         assertEquals(expected, actual.toString());
     }
 
+    @Test
+    void printsTheWarningsAboutAJob(@TempDir Path files) throws Exception {
+        Path file = Files.writeString(files.resolve("warned.hcl"), """
+                job "warned" {
+                  group "g" {
+                    count = 0
+                    restart { render_templates = true }
+                    task "t" {
+                      driver = "exec"
+                      config { command = "/bin/true" }
+                    }
+                  }
+                }
+                """);
+        String warning = "warning: group \"g\": restart.render_templates";
+        for (Run run : List.of(
+                ask("job", "validate", file.toString()),
+                ask("job", "plan", file.toString()),
+                ask("job", "run", "--detach", file.toString()))) {
+            assertTrue(run.err().startsWith(warning), run.toString());
+        }
+        assertEquals(0, ask("job", "stop", "--purge", "--detach", "warned").exitCode());
+    }
+
     /** Without what is different in every run: ids, indexes of the log, and where the files are. */
     private static String masked(String text) {
         return text.replaceAll("[^ ]*/([a-z]+.nomad.hcl)", "$1")

@@ -87,6 +87,7 @@ final class JobCheckTest {
             IGNORED     | uses attr.consul.version | '' | template {; destination = "a"; data = "{{ env `attr.consul.version` }}"; }
             IGNORED     | uses attr.platform.aws.ami-id | '' | env { A = "${attr.platform.aws.ami-id}" }
             IGNORED     | uses NOMAD_PORT_htpp | '' | env { A = "${NOMAD_PORT_htpp}" }
+            IGNORED     | spread (Spreads) uses attr.platform.aws.zone | spread { attribute = "${attr.platform.aws.zone}" } | ''
             IGNORED     | api.sock | '' | env { A = "unix://${NOMAD_SECRETS_DIR}/api.sock" }
             IGNORED     | looks up services | '' | env { A = "db.service.consul" }
             IGNORED     | the task names /local | '' | env { A = "/local/a" }
