@@ -65,9 +65,13 @@ final class VertxHttpServerTest {
     }
 
     private void handle(Request request, Exchange exchange) {
+        if (request.query().equals("forward") && !request.isForwarded()) {
+            new HttpForwarder(loops, null).forward("127.0.0.1:" + port, request, exchange);
+            return;
+        }
         switch (request.path()) {
             case "/later" -> unanswered.add(exchange);
-            case "/large" -> exchange.answer(new Answer(200, "", Map.of(), Content.of(largeBody())));
+            case "/large" -> exchange.answer(new Answer(200, "", Map.of("X-Nomad-Index", "7"), Content.of(largeBody())));
             default -> exchange.answer(Answers.text(200, "done"));
         }
     }
@@ -159,11 +163,22 @@ final class VertxHttpServerTest {
         Eventually.equal(0L, responses::usedBytes);
     }
 
+    @Test
+    void relaysALargeResponseWithItsHeaders() throws IOException {
+        HttpURLConnection connection = get("/large?forward");
+        assertEquals("7", connection.getHeaderField("X-Nomad-Index"));
+        assertEquals(LARGE_BYTES, connection.getContentLength());
+        assertArrayEquals(largeBody(), connection.getInputStream().readAllBytes());
+    }
+
+    private HttpURLConnection get(String path) throws IOException {
+        return (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+    }
+
     /** Empty if it is refused: the stalled connection progresses until its buffers are full. */
     private byte[] downloadLater() throws IOException {
         nowNs.addAndGet(MemoryBudget.STALL_NS);
-        HttpURLConnection connection = (HttpURLConnection)
-                URI.create("http://127.0.0.1:" + port + "/large").toURL().openConnection();
+        HttpURLConnection connection = get("/large");
         return connection.getResponseCode() == 200 ? connection.getInputStream().readAllBytes() : new byte[0];
     }
 }
