@@ -101,7 +101,10 @@ final class VertxHttpServer implements HttpServer {
                         FORBIDDEN, "the certificate of a client may not use this API: use one of an operator");
             }
         });
-        server.connectionHandler(connection -> admit(loops, connection, connections, refused));
+        server.connectionHandler(connection -> {
+            HeadMeter.attach(connection, binding.requests());
+            admit(loops, connection, connections, refused);
+        });
         try {
             server.listen(port, host.startsWith("[") ? host.substring(1, host.length() - 1) : host)
                     .toCompletionStage()

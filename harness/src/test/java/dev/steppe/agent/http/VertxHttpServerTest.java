@@ -71,7 +71,8 @@ final class VertxHttpServerTest {
         }
         switch (request.path()) {
             case "/later" -> unanswered.add(exchange);
-            case "/large" -> exchange.answer(new Answer(200, "", Map.of("X-Nomad-Index", "7"), Content.of(largeBody())));
+            case "/large" ->
+                exchange.answer(new Answer(200, "", Map.of("X-Nomad-Index", "7"), Content.of(largeBody())));
             default -> exchange.answer(Answers.text(200, "done"));
         }
     }
@@ -126,6 +127,27 @@ final class VertxHttpServerTest {
     }
 
     @Test
+    void disconnectsAClientThatStallsInItsHeadersWhenAnotherNeedsTheMemory() throws IOException {
+        Socket stalled = new Socket(InetAddress.getLoopbackAddress(), port);
+        sockets.add(stalled);
+        stalled.getOutputStream()
+                .write(("GET / HTTP/1.1\r\n" + ("a: " + "b".repeat(60) + "\r\n").repeat(100)).getBytes(UTF_8));
+        Eventually.value(requests::usedBytes, bytes -> bytes >= 101 * 128 + 2 * 6_500);
+        assertEquals(OK, put("{}"));
+        assertEquals(-1, stalled.getInputStream().read());
+        Eventually.equal(0L, requests::usedBytes);
+    }
+
+    @Test
+    void limitsTheHeadersButNotTheLinesOfABody() throws IOException {
+        assertEquals(OK, put("a\n".repeat(1_000)));
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        sockets.add(socket);
+        socket.getOutputStream().write(("GET / HTTP/1.1\r\n" + "a: b\r\n".repeat(101)).getBytes(UTF_8));
+        assertEquals("HTTP/1.1 431 Request Header Fields Too Large", status(socket));
+    }
+
+    @Test
     void countsWhatParsingMakesOfABodyUntilItIsAnswered() throws Exception {
         String body = "[" + "{},".repeat(10_000) + "{}]";
         send("PUT /later", body.length(), body);
@@ -172,7 +194,8 @@ final class VertxHttpServerTest {
     }
 
     private HttpURLConnection get(String path) throws IOException {
-        return (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+        return (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
     }
 
     /** Empty if it is refused: the stalled connection progresses until its buffers are full. */
