@@ -140,7 +140,8 @@ final class SnapshotRoutesTest {
         byte[] tar = new GZIPInputStream(new ByteArrayInputStream(good)).readAllBytes();
         tar[3 * 512 + 40] ^= 1; // In the state, behind two headers and the metadata.
         put(api, "kept", "later");
-        long index = api.get("/v1/vars").index();
+        // A restore raises every index; that of the variables also moves when the server publishes its address.
+        long index = api.get("/v1/jobs").index();
 
         assertRefused(agent, foreign, "is of region west, and this is region global");
         assertRefused(agent, new byte[0], "ends too early");
@@ -149,7 +150,7 @@ final class SnapshotRoutesTest {
         assertRefused(agent, gzip("text".repeat(500).getBytes(StandardCharsets.UTF_8)), "no tar archive");
         assertRefused(agent, gzip(tar), "do not match SHA256SUMS");
 
-        assertEquals(index, api.get("/v1/vars").index());
+        assertEquals(index, api.get("/v1/jobs").index());
         assertEquals("later", api.read("/v1/var/kept").at("/Items/name").asText());
     }
 
@@ -213,7 +214,10 @@ final class SnapshotRoutesTest {
         List<AgentProcess> servers = startThree(keys);
         ApiClient api = LocalAgents.ready(servers.get(2));
         api.await("/v1/nodes", nodes -> nodes.size() == 1);
-        boolean isLeading = api.read("/v1/status/leader").asText().endsWith(":" + port);
+        boolean isLeading = api.await(
+                        "/v1/status/leader", leader -> !leader.asText().isEmpty())
+                .asText()
+                .endsWith(":" + port);
         done("restore", servers.get(isLeading ? 1 : 0), file);
 
         assertTrue(output.contains("warning: the restored variables cannot be read yet"), output);
