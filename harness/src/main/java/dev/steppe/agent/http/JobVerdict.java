@@ -2,16 +2,22 @@ package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.JobFinding;
 import dev.steppe.agent.json.JobFinding.Severity;
 import dev.steppe.agent.json.JobReading;
 import dev.steppe.agent.json.JobRequest;
 import dev.steppe.client.JobCheck;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a region answers about a job that is validated, planned or submitted.
@@ -24,24 +30,33 @@ record JobVerdict(List<String> errors, List<String> warnings) {
     private static final JobCheck CHECK = new JobCheck();
 
     static JobVerdict of(JobRequest request, Region region) {
-        return request.reading() instanceof JobReading.Accepted accepted
-                ? of(accepted, region.feed().state().view())
-                : new JobVerdict(request.problems(), List.of());
+        if (!(request.reading() instanceof JobReading.Accepted accepted)) {
+            return new JobVerdict(request.problems(), List.of());
+        }
+        RegionState state = region.feed().state();
+        JobVersion stored = new JobWriter(state.rows()).newest(accepted.job().key());
+        return of(accepted, stored == null ? null : stored.spec(), () -> hasOtherNodes(state.view()));
     }
 
-    /** What only Steppe's own client cannot run is a warning in a region that has other nodes, too. */
-    private static JobVerdict of(JobReading.Accepted reading, StateView region) {
+    /**
+     * Two kinds of errors are only warnings. What Steppe's own client cannot run may run on other nodes. What the
+     * stored version has as well must not keep a job, whose other groups may be running, from being started or changed.
+     */
+    static JobVerdict of(JobReading.Accepted reading, @Nullable Job stored, BooleanSupplier hasOtherNodes) {
         List<JobFinding> findings = CHECK.findings(reading.job());
-        boolean isTolerant = findings.stream().anyMatch(finding -> finding.severity() == Severity.UNSUPPORTED)
-                && hasOtherNodes(region);
-        List<String> errors = new ArrayList<>();
-        List<String> warnings = new ArrayList<>(reading.warnings());
-        for (JobFinding finding : findings) {
-            boolean isError = finding.severity() == Severity.INVALID
-                    || (finding.severity() == Severity.UNSUPPORTED && !isTolerant);
-            (isError ? errors : warnings).add(finding.text());
+        List<JobFinding> errors = new ArrayList<>(findings);
+        errors.removeIf(finding -> finding.severity() == Severity.IGNORED);
+        if (!errors.isEmpty() && hasOtherNodes.getAsBoolean()) {
+            errors.removeIf(finding -> finding.severity() == Severity.UNSUPPORTED);
         }
-        return new JobVerdict(errors, warnings);
+        if (!errors.isEmpty() && stored != null) {
+            errors.removeAll(CHECK.findings(stored));
+        }
+        Stream<String> warnings =
+                findings.stream().filter(finding -> !errors.contains(finding)).map(JobFinding::text);
+        return new JobVerdict(
+                errors.stream().map(JobFinding::text).toList(),
+                Stream.concat(reading.warnings().stream(), warnings).toList());
     }
 
     /** The response to a validation. */
