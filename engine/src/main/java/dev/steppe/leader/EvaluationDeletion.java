@@ -34,8 +34,7 @@ final class EvaluationDeletion {
             if (row == null) {
                 return Refusal.of(RefusalCode.EVALUATION_NOT_FOUND, id);
             }
-            long untilIndex = row.status().isTerminal() ? row.modifyIndex() : view.index();
-            if (view.isPlacedBetween(row.job(), row.createIndex(), untilIndex)) {
+            if (view.hasAllocationsOf(row)) {
                 return Refusal.of(RefusalCode.EVALUATION_IN_USE, id);
             }
         }

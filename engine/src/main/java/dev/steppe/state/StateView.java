@@ -59,6 +59,12 @@ public final class StateView extends StateReads {
         return index;
     }
 
+    /** Whether allocations exist that were placed for the job of {@code evaluation} while that was open. */
+    public boolean hasAllocationsOf(Evaluation evaluation) {
+        long untilIndex = evaluation.status().isTerminal() ? evaluation.modifyIndex() : index();
+        return isPlacedBetween(evaluation.job(), evaluation.createIndex(), untilIndex);
+    }
+
     /** Log time of that entry, milliseconds. */
     public long logTimeMs() {
         return logTimeMs;

@@ -89,7 +89,10 @@ final class EvaluationRoutes {
                 Table.EVALUATIONS);
     }
 
-    /** Deletes the evaluations that the body lists, or a first part of those that its filter selects. */
+    /**
+     * Deletes the evaluations that the body lists, or a first part of those that its filter selects. A filter passes
+     * over those that are not safe to delete.
+     */
     private static CompletionStage<Written> delete(Call call) {
         JsonNode body = call.json();
         RegionState state = call.region().feed().state();
@@ -109,7 +112,7 @@ final class EvaluationRoutes {
             EvaluationWriter writer = new EvaluationWriter(state.rows());
             Predicate<JsonNode> selected = Filter.of(filter, "Evaluation");
             named(call, state).stream()
-                    .filter(row -> selected.test(writer.evaluation(row)))
+                    .filter(row -> !state.view().hasAllocationsOf(row) && selected.test(writer.evaluation(row)))
                     .limit(DELETED_MAX)
                     .forEach(row -> ids.add(row.id()));
         }

@@ -132,7 +132,10 @@ final class JobWrites {
                                 "submits an earlier version again",
                                 "JobWritten",
                                 this::revert)
-                        .reading(JOB_ID, Field.number("JobVersion"), Field.number("EnforcePriorVersion")),
+                        .reading(JOB_ID, Field.number("JobVersion"), Field.number("EnforcePriorVersion"))
+                        .reading(
+                                Field.warned("ConsulToken", "Steppe does not use Consul"),
+                                Field.warned("VaultToken", "Steppe does not use Vault")),
                 Route.write(
                                 "PUT",
                                 "/v1/job/{job}/stable",
@@ -439,7 +442,7 @@ final class JobWrites {
 
     private CompletionStage<Written> revert(Call call) {
         JsonNode body = call.json();
-        long version = body.path("JobVersion").asLong(-1);
+        long version = version(body);
         JsonNode prior = body.path("EnforcePriorVersion");
         JobVersion current = existing(call, Operation.REVERT);
         if (prior.isNumber() && prior.asLong() != current.version()) {
@@ -451,6 +454,13 @@ final class JobWrites {
         }
         long checkIndex = prior.isNumber() ? current.indexes().jobModifyIndex() : Command.ANY_INDEX;
         return propose(call, new Command.RevertJob(call.job(), version, checkIndex, wallClock.getAsLong()));
+    }
+
+    private static long version(JsonNode body) {
+        if (!body.path("JobVersion").isNumber()) {
+            throw new RequestRefused(BAD_REQUEST, "JobVersion is missing: name a version of the job");
+        }
+        return body.path("JobVersion").asLong();
     }
 
     /** The current version of the job that the path names. */
@@ -478,7 +488,7 @@ final class JobWrites {
 
     private static CompletionStage<Written> stable(Call call) {
         JsonNode body = call.json();
-        long version = body.path("JobVersion").asLong(-1);
+        long version = version(body);
         return propose(
                 call,
                 new Command.MarkVersion(call.job(), version, body.path("Stable").asBoolean()));

@@ -70,11 +70,12 @@ final class NodeRoutes {
                                 NodeRoutes::setEligibility)
                         .reading(Field.ofPath("NodeID", "id"), Field.text("Eligibility")),
                 Route.write(
-                        "PUT",
-                        "/v1/node/{id}/evaluate",
-                        "evaluates every job that runs on a node",
-                        "NodeWritten",
-                        NodeRoutes::evaluate));
+                                "PUT",
+                                "/v1/node/{id}/evaluate",
+                                "evaluates every job that runs on a node",
+                                "NodeWritten",
+                                NodeRoutes::evaluate)
+                        .reading(Field.ofPath("NodeID", "id")));
     }
 
     private static Found list(Call call, RegionState state) {

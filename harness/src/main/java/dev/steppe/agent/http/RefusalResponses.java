@@ -141,6 +141,7 @@ final class RefusalResponses {
             case PLANNING_NOT_PAUSED ->
                 explained(ERROR, "eval broker is enabled; eval broker must be paused to delete evals");
             case EVALUATION_NOT_FOUND -> words(ERROR, "eval not found");
+            case EVALUATION_IN_USE -> explained(ERROR, "eval {evaluation} is not safe to delete");
 
             // Nodes and allocations
             case NODE_NOT_FOUND, NODE_UNKNOWN -> words(ERROR, "node not found");

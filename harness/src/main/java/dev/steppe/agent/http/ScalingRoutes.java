@@ -106,13 +106,17 @@ final class ScalingRoutes {
         JsonNode body = call.json();
         JobVersion job = JobWrites.existing(call, Operation.SCALE);
         String group = body.path("Target").path("Group").asText();
+        if (group.isEmpty()) {
+            throw new RequestRefused(BAD_REQUEST, "missing task group name for scaling action: set Target.Group");
+        }
         JsonNode count = body.path("Count");
         boolean isCounted = !count.isMissingNode() && !count.isNull();
         if (isCounted && (!count.isIntegralNumber() || !count.canConvertToInt())) {
             throw new RequestRefused(BAD_REQUEST, "Count must be a whole number");
         }
         if (isCounted && body.path("Error").asBoolean()) {
-            throw new RequestRefused(BAD_REQUEST, "an event with Error changes nothing: leave out Count");
+            throw new RequestRefused(
+                    BAD_REQUEST, "scaling action should not contain count if error is true: leave out Count");
         }
         int before = job.spec().group(group).map(TaskGroup::count).orElse(-1);
         if (before < 0 && !isCounted) {

@@ -30,7 +30,11 @@ final class TagRoutes {
     List<Route> routes() {
         return List.of(
                 Route.write("PUT", PATH, "names a version", "VersionTag", this::tag)
-                        .reading(Field.number("Version"), Field.text("Description")),
+                        .reading(
+                                JobWrites.JOB_ID,
+                                Field.ofPath("Name", "tag"),
+                                Field.number("Version"),
+                                Field.text("Description")),
                 Route.write("DELETE", PATH, "removes a name", "VersionTag", TagRoutes::untag));
     }
 

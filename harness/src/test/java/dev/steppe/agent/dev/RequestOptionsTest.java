@@ -105,6 +105,58 @@ final class RequestOptionsTest {
     }
 
     @Test
+    void takesFieldsThatRepeatThePathOrThatOlderClientsFillIn() throws Exception {
+        client.write("/v1/jobs", unplaced("repeated", 1, 32, ""));
+        scale("repeated", 2);
+        String tag = json("{'JobID': 'repeated', 'Name': 'first', 'Version': 0}");
+        assertEquals(
+                "first",
+                client.write("/v1/job/repeated/versions/first/tag", tag)
+                        .path("Name")
+                        .asText());
+        String node = client.await("/v1/nodes", nodes -> nodes.size() == 1)
+                .at("/0/ID")
+                .asText();
+        client.write("/v1/node/" + node + "/evaluate", json("{'NodeID': '" + node + "'}"));
+        JsonNode reverted = client.write("/v1/job/repeated/revert", json("{'JobVersion': 0, 'VaultToken': 'x'}"));
+        assertEquals(
+                "VaultToken has no effect: Steppe does not use Vault",
+                reverted.path("Warnings").asText());
+    }
+
+    @Test
+    void namesTheFieldThatAChangeLacks() throws Exception {
+        client.write("/v1/jobs", unplaced("lacking", 1, 32, ""));
+        for (String change : List.of("revert", "stable")) {
+            assertEquals(
+                    "400 JobVersion is missing: name a version of the job",
+                    refusal("PUT", "/v1/job/lacking/" + change, "{}"));
+        }
+        assertEquals(
+                "400 missing task group name for scaling action: set Target.Group",
+                refusal("PUT", "/v1/job/lacking/scale", "{'Count': 1}"));
+    }
+
+    @Test
+    void aFilterPassesOverEvaluationsThatAreNotSafeToDelete() throws Exception {
+        String allocation = run("evaluated", "'Update': {'MaxParallel': 0},", task("t", "sleep 600", ""));
+        String used = client.read("/v1/allocation/" + allocation).path("EvalID").asText();
+        client.await(
+                "/v1/evaluation/" + used, row -> row.path("Status").asText().equals("complete"));
+        client.write("/v1/operator/scheduler/configuration", json("{'PauseEvalBroker': true}"));
+        try {
+            client.write("/v1/job/evaluated/evaluate", "{}");
+            String refusal = refusal("DELETE", "/v1/evaluations", "{'EvalIDs': ['" + used + "']}");
+            assertTrue(refusal.startsWith("500 eval " + used + " is not safe to delete"), refusal);
+            client.done("DELETE", "/v1/evaluations", json("{'Filter': 'JobID == evaluated'}"));
+            assertEquals(
+                    List.of(used), client.read("/v1/evaluations?job=evaluated").findValuesAsText("ID"));
+        } finally {
+            client.write("/v1/operator/scheduler/configuration", "{}");
+        }
+    }
+
+    @Test
     void preservesACountThatIsScaledAtTheSameTime() throws Exception {
         client.write("/v1/jobs", unplaced("raced", 1, 32, ""));
         for (int count = 2; count < 22; count++) {

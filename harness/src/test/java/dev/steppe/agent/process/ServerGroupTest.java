@@ -161,7 +161,7 @@ final class ServerGroupTest {
         server.write("/v1/jobs", JOB.formatted("open", 1));
         String used = server.read("/v1/job/web/allocations").at("/0/EvalID").asText();
         ApiClient.Reply kept = server.send("DELETE", "/v1/evaluations", "{\"EvalIDs\": [\"" + used + "\"]}");
-        assertTrue(kept.text().startsWith("evaluation " + used + " placed allocations that still exist"), kept.text());
+        assertTrue(kept.text().startsWith("eval " + used + " is not safe to delete"), kept.text());
         assertEquals(
                 1, server.done("DELETE", "/v1/evaluations", body).path("Count").asInt());
         assertEquals(0, server.read("/v1/evaluations?job=job-0").size());
