@@ -102,8 +102,8 @@ public final class SteppeMain implements Runnable {
     }
 
     /**
-     * The command line with the command that {@code arguments} name, or with all if they name none. Describing the
-     * others would slow each start.
+     * The command line with the command that {@code arguments} name, or with all if they name none, or {@code status},
+     * which runs another command. Describing the others would slow each start.
      */
     static CommandLine commandLineFor(String... arguments) {
         String word = Stream.of(arguments)
@@ -111,6 +111,7 @@ public final class SteppeMain implements Runnable {
                 .findFirst()
                 .orElse("");
         return with(COMMANDS.stream()
+                .filter(command -> command != StatusCommand.class)
                 .filter(command -> command.getAnnotation(Command.class).name().equals(word))
                 .findFirst()
                 .<List<Class<?>>>map(List::of)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.runtime.HaltSwitch;
@@ -89,6 +90,20 @@ final class OperatorCommandsTest {
     }
 
     /** The file has each command, what it prints, and its exit code. */
+    @Test
+    void statusShowsWhateverAnIdNames() throws Exception {
+        String address = agent.addresses().get("east");
+        String node = new ApiClient(address)
+                .await("/v1/nodes", nodes -> !nodes.isEmpty())
+                .at("/0/ID")
+                .asText();
+        Run shown = steppe(List.of("status", "--address=" + address, node));
+        assertEquals(0, shown.exitCode(), shown.err());
+        assertTrue(shown.out().startsWith("node " + node.substring(0, 8)), shown.out());
+        Run listed = steppe(List.of("status", "--address=" + address));
+        assertEquals(0, listed.exitCode(), listed.err());
+    }
+
     @Test
     void printsWhatTheTranscriptSays() throws Exception {
         String expected = Files.readString(file("operator.txt"), StandardCharsets.UTF_8);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -18,9 +19,12 @@ final class SteppeMainTest {
 
     @Test
     void describesACalledCommandAloneAsAmongAll() {
-        SteppeMain.commandLine().getSubcommands().forEach((name, command) -> {
+        Map<String, CommandLine> all = SteppeMain.commandLine().getSubcommands();
+        all.forEach((name, command) -> {
             CommandLine called = SteppeMain.commandLineFor("--debug", name, "place");
-            assertEquals(Set.of(name), called.getSubcommands().keySet());
+            assertEquals(
+                    name.equals("status") ? all.keySet() : Set.of(name),
+                    called.getSubcommands().keySet());
             assertEquals(
                     command.getUsageMessage(),
                     Objects.requireNonNull(called.getSubcommands().get(name)).getUsageMessage());
