@@ -10,6 +10,7 @@ import dev.steppe.client.AllocationFiles.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -85,7 +86,8 @@ final class FileRoutes {
     }
 
     static String unreadable(String path, IOException fault) {
-        return "cannot read " + path + ": " + TaskRoutes.sentence(fault);
+        boolean isMissing = fault instanceof NoSuchFileException missing && missing.getReason() == null;
+        return "cannot read " + path + ": " + (isMissing ? "no such file or directory" : TaskRoutes.sentence(fault));
     }
 
     private CompletionStage<Written> list(Call call) {

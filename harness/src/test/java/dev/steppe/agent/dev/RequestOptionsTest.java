@@ -138,6 +138,14 @@ final class RequestOptionsTest {
     }
 
     @Test
+    void saysThatAFileIsMissing() throws Exception {
+        String allocation = run("without-file", "", task("t", "sleep 600", ""));
+        assertEquals(
+                "cannot read t/none: no such file or directory",
+                client.get("/v1/client/fs/cat/" + allocation + "?path=t/none").text());
+    }
+
+    @Test
     void aFilterPassesOverEvaluationsThatAreNotSafeToDelete() throws Exception {
         String allocation = run("evaluated", "'Update': {'MaxParallel': 0},", task("t", "sleep 600", ""));
         String used = client.read("/v1/allocation/" + allocation).path("EvalID").asText();
