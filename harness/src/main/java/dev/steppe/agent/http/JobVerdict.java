@@ -59,6 +59,10 @@ record JobVerdict(List<String> errors, List<String> warnings) {
                 Stream.concat(reading.warnings().stream(), warnings).toList());
     }
 
+    JobVerdict withError(String error) {
+        return new JobVerdict(Stream.concat(errors.stream(), Stream.of(error)).toList(), warnings);
+    }
+
     /** The response to a validation. */
     Written validation() {
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("DriverConfigValidated", true);

@@ -436,8 +436,17 @@ final class JobWrites {
     }
 
     private CompletionStage<Written> validate(Call call) {
-        return CompletableFuture.completedFuture(
-                JobVerdict.of(request(call), call.region()).validation());
+        JobRequest request = request(call);
+        Region region = call.region();
+        JobVerdict verdict = JobVerdict.of(request, region);
+        Refusal refusal = request.reading() instanceof JobReading.Accepted accepted
+                ? Admission.checkNamespace(region.feed().state().view(), accepted.job())
+                : null;
+        // A file may be validated before its namespace is created.
+        if (refusal != null && refusal.code() != RefusalCode.JOB_NAMESPACE_MISSING) {
+            verdict = verdict.withError(region.refused(refusal, Operation.OTHER).sentence());
+        }
+        return CompletableFuture.completedFuture(verdict.validation());
     }
 
     private CompletionStage<Written> revert(Call call) {

@@ -65,6 +65,16 @@ final class JobVerdictTest {
     }
 
     @Test
+    void refusesWhatTheNamespaceForbids() throws Exception {
+        try (DevAgent agent = agent(0)) {
+            ApiClient client = new ApiClient(agent.addresses().get("global"));
+            client.write("/v1/namespace/default", """
+                    {"Name": "default", "Capabilities": {"DisabledTaskDrivers": ["exec"]}}""");
+            assertError(client, job("\"Leader\": false"), "driver \"exec\" is not allowed in namespace");
+        }
+    }
+
+    @Test
     void simulatedNodesRunEveryWellFormedJob() throws Exception {
         try (DevAgent agent = agent(1)) {
             ApiClient client = new ApiClient(agent.addresses().get("global"));
