@@ -26,12 +26,13 @@ final class ArchitectureTest {
                     check            | IO | fault
                     check.scheduling | IO |
                     client.driver    | IO |
+                    client.files     | IO |
                     client.process   | IO | client.driver
-                    client.docker    | IO | client.driver
-                    client.artifact  | IO |
+                    client.docker    | IO | client.driver client.files
+                    client.artifact  | IO | client.files
                     client.fingerprint | IO | client.driver
                     client.template  | IO | budget
-                    client           | IO | agent.api agent.json client.driver client.artifact client.fingerprint client.template
+                    client           | IO | agent.api agent.json client.driver client.artifact client.files client.fingerprint client.template
                     agent.variable   | IO |
                     agent.log        | IO |
                     agent.tls        | IO |

@@ -1,13 +1,11 @@
 package dev.steppe.client;
 
+import dev.steppe.client.files.ConfinedDirectory;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import org.jspecify.annotations.Nullable;
 
 /** Deletes directories with all they contain. */
 final class FileTree {
@@ -15,28 +13,14 @@ final class FileTree {
 
     private FileTree() {}
 
-    /** Does not follow links. What cannot be deleted is logged. */
+    /** Follows no link and enters no mount. What cannot be deleted is logged. */
     static void delete(Path root) {
-        if (!Files.isDirectory(root)) {
-            return;
-        }
         try {
-            Files.walkFileTree(root, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.delete(file);
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException fault)
-                        throws IOException {
-                    Files.delete(directory);
-                    return FileVisitResult.CONTINUE;
-                }
-            });
+            if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+                ConfinedDirectory.of(root, path -> true).delete();
+            }
         } catch (IOException e) {
-            LOG.log(Level.WARNING, root + " cannot be deleted", e);
+            LOG.log(Level.WARNING, root + " cannot be deleted: " + e);
         }
     }
 }

@@ -8,8 +8,6 @@ import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.RunningTask;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -19,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Asks once whether a service works. Called by workers, which it blocks for the check's time-out at most. */
@@ -73,42 +70,17 @@ final class HealthProbe {
         }
     }
 
-    /** Whether a check sends this header; the JDK's client drops some. */
-    static boolean canSend(String header) {
-        return Stream.of("Connection", "Content-Length", "Host", "Origin", "Transfer-Encoding", "Upgrade", "Via")
-                .noneMatch(header::equalsIgnoreCase);
-    }
-
     private static Answer http(Check check, InetSocketAddress address) throws IOException {
         Request request = check.request();
         String host =
                 address.getHostString().contains(":") ? "[" + address.getHostString() + "]" : address.getHostString();
         String path = request.path().startsWith("/") ? request.path() : "/" + request.path();
         URI uri = URI.create(request.protocol() + "://" + host + ":" + address.getPort() + path);
-        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-        if (request.isTrusting()) {
-            TrustingTls.apply(connection);
-        }
-        connection.setConnectTimeout(timeoutMs(check));
-        connection.setReadTimeout(timeoutMs(check));
-        connection.setInstanceFollowRedirects(false);
-        connection.setRequestMethod(request.method());
-        request.headers().forEach((name, values) -> connection.setRequestProperty(name, String.join(", ", values)));
-        try {
-            if (!request.body().isEmpty()) {
-                connection.setDoOutput(true);
-                try (OutputStream body = connection.getOutputStream()) {
-                    body.write(request.body().getBytes(StandardCharsets.UTF_8));
-                }
-            }
-            int status = connection.getResponseCode();
-            return new Answer(
-                    status >= 200 && status < 300,
-                    status == TOO_MANY_REQUESTS,
-                    "HTTP " + request.method() + " " + uri + ": " + status);
-        } finally {
-            connection.disconnect();
-        }
+        int status = new HttpCheck(request, timeoutMs(check)).status(uri);
+        return new Answer(
+                status >= 200 && status < 300,
+                status == TOO_MANY_REQUESTS,
+                "HTTP " + request.method() + " " + uri + ": " + status);
     }
 
     /** Runs a command beside a task. Passes if its exit code is 0. */

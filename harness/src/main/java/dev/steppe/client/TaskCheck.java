@@ -265,7 +265,7 @@ final class TaskCheck {
                     "names no port of the group, so the check can never pass");
         }
         for (String header : check.request().headers().keySet()) {
-            if (!HealthProbe.canSend(header)) {
+            if (!HttpCheck.canSend(header)) {
                 findings.add(
                         Severity.IGNORED, field + ".Header." + header, "has no effect: clients cannot set this header");
             }

@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.client.driver.TaskLaunch.Directories;
+import dev.steppe.client.files.Owner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,9 @@ record TaskDirectories(Path root) {
         }
         Directories own = of(task);
         make(own.task(), READABLE);
+        if (Owner.of(own.task()).uid() != Owner.of(root).uid()) {
+            return; // It is the task's by now, and any name in it may be a link.
+        }
         make(own.local(), READABLE);
         make(own.secrets(), PRIVATE);
         make(own.tmp(), PRIVATE);

@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.client.files.RegularFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;

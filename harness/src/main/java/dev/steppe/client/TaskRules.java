@@ -7,13 +7,15 @@ import dev.steppe.agent.json.GroupSettings.Template;
 import dev.steppe.agent.json.JobFinding.Severity;
 import dev.steppe.client.artifact.ArtifactDownload;
 import dev.steppe.client.artifact.ArtifactFault;
-import dev.steppe.client.artifact.ContainedPath;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.SignalName;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.files.EscapingPathException;
+import dev.steppe.client.files.TaskFiles;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +48,7 @@ final class TaskRules {
             Artifact artifact = task.artifacts().get(i);
             rules.add(new Rule("Artifacts[" + i + "]", Severity.UNSUPPORTED, () -> {
                 download(artifact, variables);
-                ContainedPath.byName(directories.task(), variables.replaced(artifact.destination()));
+                confined(directories, variables.replaced(artifact.destination()));
             }));
         }
         for (int i = 0; i < task.templates().size(); i++) {
@@ -54,11 +56,11 @@ final class TaskRules {
             String field = "Templates[" + i + "]";
             rules.add(new Rule(field, Severity.INVALID, () -> wellFormed(template)));
             rules.add(new Rule(field, Severity.UNSUPPORTED, () -> {
-                ContainedPath.byName(directories.task(), variables.replaced(template.destination()));
+                confined(directories, variables.replaced(template.destination()));
                 if (template.sourcePath().isEmpty()) {
                     TemplateFiles.parsed(template, template.text());
                 } else {
-                    ContainedPath.byName(directories.task(), variables.replaced(template.sourcePath()));
+                    confined(directories, variables.replaced(template.sourcePath()));
                 }
             }));
         }
@@ -71,11 +73,33 @@ final class TaskRules {
         }
         if (!task.payloadFile().isEmpty()) {
             rules.add(new Rule(
-                    "DispatchPayload.File",
-                    Severity.UNSUPPORTED,
-                    () -> ContainedPath.byName(directories.local(), task.payloadFile())));
+                    "DispatchPayload.File", Severity.UNSUPPORTED, () -> payloadPath(directories, task.payloadFile())));
         }
         return rules;
+    }
+
+    /** Refuses a path whose name leads out of the task's directory. One with a target is judged when it is opened. */
+    private static void confined(TaskLaunch.Directories directories, String path) throws DriverFault {
+        try {
+            if (!path.contains("${")) {
+                TaskFiles.resolve(directories.task(), path);
+            }
+        } catch (EscapingPathException e) {
+            throw DriverFault.lasting(e.getMessage() + "; name one in local/, secrets/ or alloc/, outside of its logs");
+        }
+    }
+
+    /** Where the payload of a dispatched job is written, as a path for {@link TaskFiles}. */
+    static Path payloadPath(TaskLaunch.Directories directories, String file) throws DriverFault {
+        try {
+            Path path = TaskFiles.resolve(directories.task(), "local/" + file);
+            if (file.startsWith("/") || !path.startsWith(TaskFiles.resolve(directories.task(), "local"))) {
+                throw new EscapingPathException(file);
+            }
+            return path;
+        } catch (EscapingPathException e) {
+            throw DriverFault.lasting("the path \"" + file + "\" leads out of the task's directory local/");
+        }
     }
 
     private static void wellFormed(Template template) throws DriverFault {

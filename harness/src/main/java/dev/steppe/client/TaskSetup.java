@@ -6,12 +6,14 @@ import dev.steppe.agent.json.GroupSettings.Artifact;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.artifact.ArtifactFault;
-import dev.steppe.client.artifact.ContainedPath;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.client.files.EscapingPathException;
+import dev.steppe.client.files.Owner;
+import dev.steppe.client.files.TaskFiles;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.placement.Held;
@@ -22,12 +24,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Brings a task to the point where its driver can start it. Owned by one worker. */
 final class TaskSetup {
     private static final long MIB = 1 << 20;
     private static final int CORE_MHZ = 1_000; // as the engine counts cores of unknown speed
+    private static final int FILE_MODE = 0644;
+    private static final String SHARED = "alloc/";
     private static final Path NOWHERE = Path.of("/dev/null");
 
     private final ClientParts parts;
@@ -73,30 +78,67 @@ final class TaskSetup {
         }
     }
 
-    private void writePayload(TaskLaunch.Directories own) throws IOException, DriverFault, ArtifactFault {
+    private void writePayload(TaskFiles files) throws IOException, DriverFault {
         byte[] payload = payload();
         if (payload.length > 0) {
-            Path file = ContainedPath.of(own.local(), settings.payloadFile());
-            makeParent(file);
-            Files.write(file, payload);
+            Path file = TaskRules.payloadPath(directories.of(task.name()), settings.payloadFile());
+            files.write(file, FILE_MODE, Owner.NONE, out -> out.write(payload));
         }
     }
 
     /** Creates the directories, writes the payload and templates, and downloads artifacts. */
     List<WrittenTemplate> prepare() throws IOException, DriverFault, ArtifactFault {
         directories.create(task.name());
-        TaskLaunch.Directories own = directories.of(task.name());
-        makeMountPoints(own.task());
-        writePayload(own);
-        TaskVariables onMachine = variables(false);
-        for (Artifact artifact : settings.artifacts()) {
-            TaskRules.download(artifact, onMachine).into(own.task(), own.tmp());
+        driver.prepareDirectories(launch("prepare", Map.of()));
+        try (TaskFiles files = files()) {
+            linkSharedDirectory(files);
+            makeMountPoints(files);
+            writePayload(files);
+            TaskVariables onMachine = variables(false);
+            for (Artifact artifact : settings.artifacts()) {
+                TaskRules.download(artifact, onMachine).into(files);
+            }
+            return templates(files).write(settings.templates(), List.of());
+        } catch (EscapingPathException e) {
+            throw DriverFault.lasting(String.valueOf(e.getMessage()));
         }
-        return templates().write(settings.templates(), List.of());
     }
 
-    private TemplateFiles templates() throws DriverFault {
-        return new TemplateFiles(directories.of(task.name()).task(), variables(false), variables(true), this::items);
+    private TaskFiles files() throws IOException {
+        return new TaskFiles(directories.of(task.name()).task());
+    }
+
+    /**
+     * Makes {@code alloc/} in the task's directory lead to the shared one, if a template or an artifact names it. Not
+     * for a container that mounts such a path: its volumes must lie in the task's own directory.
+     */
+    private void linkSharedDirectory(TaskFiles files) throws IOException, DriverFault {
+        boolean isNamed = Stream.concat(
+                        settings.artifacts().stream().map(Artifact::destination),
+                        settings.templates().stream()
+                                .flatMap(template -> Stream.of(template.destination(), template.sourcePath())))
+                .map(variables(false)::replaced)
+                .anyMatch(TaskSetup::namesShared);
+        boolean isMounted = driver.hasOwnFiles() && namesShared(variables(true).replaced(settings.config()));
+        Path link = files.resolve(SHARED);
+        if (isNamed && !isMounted && !files.isTaken(link)) {
+            files.createSymbolicLink(link, Path.of("..", SHARED));
+        }
+    }
+
+    /** Whether a text within {@code value} is a relative path in {@code alloc/}, or a volume with such a source. */
+    private static boolean namesShared(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return map.values().stream().anyMatch(TaskSetup::namesShared);
+        } else if (value instanceof List<?> list) {
+            return list.stream().anyMatch(TaskSetup::namesShared);
+        }
+        String path = value.toString().replace(':', '/') + "/";
+        return path.startsWith(SHARED) || path.startsWith("./" + SHARED);
+    }
+
+    private TemplateFiles templates(TaskFiles files) throws DriverFault {
+        return new TemplateFiles(files, driver.hasOwnFiles(), variables(false), variables(true), this::items);
     }
 
     /**
@@ -106,9 +148,13 @@ final class TaskSetup {
      * @param before what was written earlier
      */
     List<WrittenTemplate> writeAgain(Map<String, Map<String, String>> items, List<WrittenTemplate> before)
-            throws IOException, DriverFault, ArtifactFault {
+            throws IOException, DriverFault {
         itemsByPath = items;
-        return templates().write(settings.templates(), before);
+        try (TaskFiles files = files()) {
+            return templates(files).write(settings.templates(), before);
+        } catch (EscapingPathException e) {
+            throw DriverFault.lasting(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Texts of the job with the values of their targets, as the task sees them. */
@@ -137,12 +183,6 @@ final class TaskSetup {
         return itemsByPath.get(path);
     }
 
-    private static void makeParent(Path file) throws IOException {
-        if (file.getParent() != null) {
-            Files.createDirectories(file.getParent());
-        }
-    }
-
     /** The task as its driver gets it. */
     TaskLaunch launch(String runId, Map<String, String> variablesOfTemplates) throws DriverFault {
         TaskVariables variables = variables(true);
@@ -166,17 +206,17 @@ final class TaskSetup {
     }
 
     /** What a volume covers must exist. A task with files of its own has no part in that. */
-    private void makeMountPoints(Path directory) throws IOException, DriverFault, ArtifactFault {
+    private void makeMountPoints(TaskFiles files) throws IOException, DriverFault {
+        Path directory = directories.of(task.name()).task();
         for (TaskLaunch.Mount mount : driver.hasOwnFiles() ? List.<TaskLaunch.Mount>of() : mounts(variables(false))) {
             if (!directory.resolve(mount.destination()).normalize().startsWith(directory)) {
                 continue;
             }
-            Path point = ContainedPath.of(directory, mount.destination());
+            Path point = files.resolve(mount.destination());
             if (Files.isDirectory(mount.source())) {
-                Files.createDirectories(point);
-            } else if (!Files.exists(point)) {
-                makeParent(point);
-                Files.createFile(point);
+                files.createDirectories(point);
+            } else if (!files.isTaken(point)) {
+                files.write(point, FILE_MODE, Owner.NONE, out -> {});
             }
         }
     }

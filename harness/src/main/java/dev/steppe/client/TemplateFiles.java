@@ -2,14 +2,14 @@ package dev.steppe.client;
 
 import dev.steppe.agent.json.GroupSettings.Template;
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
-import dev.steppe.client.artifact.ArtifactFault;
-import dev.steppe.client.artifact.ContainedPath;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.files.Owner;
+import dev.steppe.client.files.TaskFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -23,20 +23,28 @@ import org.jspecify.annotations.Nullable;
 final class TemplateFiles {
     private static final int SOURCE_MAX_BYTES = 1 << 20;
 
-    private final Path directory;
+    private final TaskFiles files;
+    private final boolean isInPlace;
     private final TaskVariables onMachine;
     private final TaskVariables inTask;
     private final TaskTemplate.VariableItems items;
 
     /**
-     * The files in {@code directory}.
+     * The templates of one task.
      *
+     * @param isInPlace whether files keep their inodes, because a container may mount them singly
      * @param onMachine for paths
      * @param inTask for texts; receives what templates set
      * @param items of the variables that the task may read
      */
-    TemplateFiles(Path directory, TaskVariables onMachine, TaskVariables inTask, TaskTemplate.VariableItems items) {
-        this.directory = directory;
+    TemplateFiles(
+            TaskFiles files,
+            boolean isInPlace,
+            TaskVariables onMachine,
+            TaskVariables inTask,
+            TaskTemplate.VariableItems items) {
+        this.files = files;
+        this.isInPlace = isInPlace;
         this.onMachine = onMachine;
         this.inTask = inTask;
         this.items = items;
@@ -69,7 +77,7 @@ final class TemplateFiles {
      * @return what is written now, in the same order
      */
     List<WrittenTemplate> write(List<Template> templates, List<WrittenTemplate> before)
-            throws IOException, DriverFault, ArtifactFault {
+            throws IOException, DriverFault {
         List<WrittenTemplate> written = new ArrayList<>();
         for (int i = 0; i < templates.size(); i++) {
             Template template = templates.get(i);
@@ -81,20 +89,32 @@ final class TemplateFiles {
         return written;
     }
 
-    private static String source(Path file) throws IOException {
-        RegularFiles.refuseSpecial(file);
-        if (Files.size(file) > SOURCE_MAX_BYTES) {
-            throw new IOException(
-                    file.getFileName() + " has more than " + SOURCE_MAX_BYTES + " bytes: split the template");
+    private String source(String path) throws IOException {
+        try (InputStream in = files.read(files.resolve(path))) {
+            byte[] bytes = in.readNBytes(SOURCE_MAX_BYTES + 1);
+            if (bytes.length > SOURCE_MAX_BYTES) {
+                throw new IOException(path + " has more than " + SOURCE_MAX_BYTES + " bytes: split the template");
+            }
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
         }
-        return Files.readString(file);
     }
 
-    private WrittenTemplate write(Template template, @Nullable WrittenTemplate known)
-            throws IOException, DriverFault, ArtifactFault {
-        String source = template.sourcePath().isEmpty()
-                ? template.text()
-                : source(ContainedPath.of(directory, onMachine.replaced(template.sourcePath())));
+    private void store(Template template, byte[] content) throws IOException, DriverFault {
+        Path path = files.resolve(onMachine.replaced(template.destination()));
+        Owner owner = new Owner(template.uid(), template.gid());
+        if (isInPlace) {
+            files.overwrite(path, mode(template), owner, content);
+        } else {
+            files.write(path, mode(template), owner, out -> out.write(content));
+        }
+    }
+
+    private WrittenTemplate write(Template template, @Nullable WrittenTemplate known) throws IOException, DriverFault {
+        String source =
+                template.sourcePath().isEmpty() ? template.text() : source(onMachine.replaced(template.sourcePath()));
         Reading reading = new Reading();
         String text = parsed(template, source).render(reading::valueOf, reading);
         String readHash = hash(reading.values.toString());
@@ -103,11 +123,7 @@ final class TemplateFiles {
         }
         String textHash = hash(text);
         if (known == null || !known.textHash().equals(textHash)) {
-            Path file = ContainedPath.of(directory, onMachine.replaced(template.destination()));
-            Files.createDirectories(file.toAbsolutePath().getParent());
-            RegularFiles.refuseSpecial(file);
-            Files.writeString(file, text);
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions(template)));
+            store(template, text.getBytes(StandardCharsets.UTF_8));
         }
         Map<String, String> variables =
                 template.isEnvironment() ? TaskTemplate.variables(template.destination(), text) : Map.of();
@@ -127,6 +143,10 @@ final class TemplateFiles {
     /** Reads a template, whose text may come from a file. */
     static TaskTemplate parsed(Template template, String text) throws DriverFault {
         return TaskTemplate.parse(template.destination(), text, template.leftDelimiter(), template.rightDelimiter());
+    }
+
+    private static int mode(Template template) throws DriverFault {
+        return permissions(template).chars().reduce(0, (mode, letter) -> mode << 1 | (letter == '-' ? 0 : 1));
     }
 
     /** Octal digits such as 0644 in Java's form. */

@@ -1,13 +1,12 @@
 package dev.steppe.client;
 
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -15,16 +14,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class TrustingTls extends X509ExtendedTrustManager {
     private TrustingTls() {}
 
-    static void apply(HttpURLConnection connection) throws IOException {
-        if (connection instanceof HttpsURLConnection https) {
-            try {
-                SSLContext context = SSLContext.getInstance("TLS");
-                context.init(null, new TrustManager[] {new TrustingTls()}, null);
-                https.setSSLSocketFactory(context.getSocketFactory());
-                https.setHostnameVerifier((host, session) -> true);
-            } catch (GeneralSecurityException e) {
-                throw new IOException("this Java has no TLS", e);
-            }
+    static SSLSocketFactory sockets() throws IOException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {new TrustingTls()}, null);
+            return context.getSocketFactory();
+        } catch (GeneralSecurityException e) {
+            throw new IOException("this Java has no TLS", e);
         }
     }
 

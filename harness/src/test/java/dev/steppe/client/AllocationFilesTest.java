@@ -58,6 +58,8 @@ final class AllocationFilesTest {
         assertThrows(IOException.class, () -> files.open("main/local/dir/outside"));
         assertThrows(IOException.class, () -> files.list("main/local/dir"));
         assertThrows(IOException.class, () -> files.list("main/secrets"));
+        Files.createSymbolicLink(root.resolve("main/local/inside"), Path.of("../secrets"));
+        assertThrows(IOException.class, () -> files.open("main/local/inside/key"));
     }
 
     @Test

@@ -65,7 +65,7 @@ final class JobCheckTest {
             UNSUPPORTED | the port "http" | '' | driver = "docker"; config {; image = "a:1"; ports = ["http"]; }
             UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ if }}"; }
             UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ key `k` }}"; }
-            UNSUPPORTED | leads out | '' | template { destination = "${NOMAD_ALLOC_DIR}/a" }
+            UNSUPPORTED | leads out | '' | template { destination = "${NOMAD_ALLOC_DIR}/logs/a" }
             UNSUPPORTED | reads variable db | '' | template {; destination = "a"; data = "{{ nomadVar `db` }}"; }
             UNSUPPORTED | may not be executed | '' | driver = "exec"; config { command = "local/a" }; template { destination = "local/a" }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "git::https://example.com/a" }
@@ -74,14 +74,13 @@ final class JobCheckTest {
             IGNORED     | "web" is not registered in any catalog | service {; name = "web"; provider = "nomad"; } | ''
             IGNORED     | service.tags (Services[0].Tags) has no effect | service { tags = ["a"] } | ''
             IGNORED     | check.address_mode | service {; port = "80"; check {; type = "tcp"; address_mode = "driver"; }; } | ''
-            IGNORED     | header.Host | service {; port = "80"; check {; type = "http"; header { Host = ["a"] }; }; } | ''
+            IGNORED     | header.Connection | service {; port = "80"; check {; type = "http"; header { Connection = ["a"] }; }; } | ''
             IGNORED     | network.dns (Networks[0].DNS) has no effect | network {; dns { servers = ["192.0.2.1"] }; } | ''
             IGNORED     | ephemeral_disk.sticky | ephemeral_disk { sticky = true } | ''
             IGNORED     | update.stagger | update { stagger = "1s" } | ''
             IGNORED     | migrate.min_healthy_time | migrate { min_healthy_time = "1s" } | ''
             IGNORED     | restart.render_templates | restart { render_templates = true } | ''
             IGNORED     | action (Actions) has no effect | '' | action "a" { command = "b" }
-            IGNORED     | template.uid | '' | template {; destination = "a"; uid = 0; }
             IGNORED     | logs.max_files | '' | logs { max_files = 0 }
             IGNORED     | reads .Tuples | '' | template {; destination = "a"; data = "{{ (nomadVar `nomad/jobs`).Tuples }}"; }
             IGNORED     | uses attr.consul.version | '' | template {; destination = "a"; data = "{{ env `attr.consul.version` }}"; }
@@ -92,7 +91,6 @@ final class JobCheckTest {
             IGNORED     | looks up services | '' | env { A = "db.service.consul" }
             IGNORED     | the task names /local | '' | env { A = "/local/a" }
             IGNORED     | tag latest | '' | driver = "docker"; config { image = "localhost:5000/a" }
-            IGNORED     | neither read /secrets | '' | driver = "docker"; user = "app"; config { image = "a:1" }
             IGNORED     | only be checked on a node | '' | driver = "docker"; config {; image = "a:1"; shm_size = "${meta.shm}"; }
             """)
     void namesTheField(Severity severity, String expected, String group, String task) {
@@ -112,6 +110,9 @@ final class JobCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
             restart { attempts = 0 }; consul {} | logs { max_files = 3 }; identity {}
+            '' | template {; destination = "${NOMAD_ALLOC_DIR}/a"; uid = 0; gid = 0; }; template { destination = "/local/a" }
+            '' | driver = "docker"; user = "app"; config { image = "a:1" }
+            '' | artifact {; source = "https://a:${meta.password}@example.com/a?key=${meta.key}"; destination = "../alloc"; }
             '' | driver = "plugin"; config { anything = 1 }
             '' | driver = "docker"; config {; image = "a:1"; privileged = true; volumes = ["/etc:/etc"]; }
             '' | artifact {; source = "https://${meta.host}/${attr.cpu.arch}.zip"; options { checksum = "sha256:${meta.sum}" }; }

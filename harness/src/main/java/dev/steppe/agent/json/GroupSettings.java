@@ -94,6 +94,8 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      *
      * @param sourcePath a file in the task's directory; empty = {@code text}
      * @param permissions octal
+     * @param uid of the file; -1 = that of the task's directory
+     * @param gid likewise
      * @param isEnvironment whether its lines also become environment variables
      * @param isOnce whether it is not written again when variables change
      * @param change what follows when it is
@@ -103,11 +105,38 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             String text,
             String destination,
             String permissions,
+            int uid,
+            int gid,
             String leftDelimiter,
             String rightDelimiter,
             boolean isEnvironment,
             boolean isOnce,
-            Change change) {}
+            Change change) {
+        /** A file that belongs to the owner of the task's directory. */
+        public Template(
+                String sourcePath,
+                String text,
+                String destination,
+                String permissions,
+                String leftDelimiter,
+                String rightDelimiter,
+                boolean isEnvironment,
+                boolean isOnce,
+                Change change) {
+            this(
+                    sourcePath,
+                    text,
+                    destination,
+                    permissions,
+                    -1,
+                    -1,
+                    leftDelimiter,
+                    rightDelimiter,
+                    isEnvironment,
+                    isOnce,
+                    change);
+        }
+    }
 
     /**
      * What a running task learns when one of its templates has written another text.

@@ -251,6 +251,8 @@ public final class GroupSettingsReader {
                 template.text("EmbeddedTmpl", ""),
                 template.text("DestPath", ""),
                 template.text("Perms", "0644"),
+                template.integer("Uid", -1, -1),
+                template.integer("Gid", -1, -1),
                 template.text("LeftDelim", "{{"),
                 template.text("RightDelim", "}}"),
                 template.flag("Envvars", false),

@@ -128,7 +128,7 @@ public final class JobBlocks {
             return part == null ? null : new Part(part.name(), part.kind(), field, part.inner(), "", "");
         }
 
-        /** A path of fields as HCL writes it: {@code template.uid} for {@code Templates[0].Uid}. */
+        /** A path of fields as HCL writes it: {@code template.wait} for {@code Templates[0].Wait}. */
         String written(String path) {
             int dot = path.indexOf('.');
             String step = dot < 0 ? path : path.substring(0, dot);

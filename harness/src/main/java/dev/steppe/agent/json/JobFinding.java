@@ -7,7 +7,7 @@ import dev.steppe.agent.json.JobBlocks.BlockType;
  *
  * @param group empty for a field of the job itself
  * @param task empty for a field of the job or the group
- * @param field its path in JSON within the job, group or task, such as {@code Templates[0].Uid}
+ * @param field its path in JSON within the job, group or task, such as {@code Templates[0].Wait}
  * @param message what is wrong and what to do; continues after the field's name
  */
 public record JobFinding(Severity severity, String group, String task, String field, String message) {

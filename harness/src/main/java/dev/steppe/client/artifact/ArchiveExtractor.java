@@ -1,16 +1,14 @@
 package dev.steppe.client.artifact;
 
+import dev.steppe.client.files.EscapingPathException;
+import dev.steppe.client.files.Owner;
+import dev.steppe.client.files.TaskFiles;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -21,11 +19,13 @@ final class ArchiveExtractor {
     private static final int ENTRIES_MAX = 1_000_000;
     private static final int DEFAULT_MODE = 0755; // Java shows no permissions of zip entries.
 
+    private final TaskFiles files;
     private final Path root;
     private long writtenBytes;
     private int entryCount;
 
-    ArchiveExtractor(Path root) {
+    ArchiveExtractor(TaskFiles files, Path root) {
+        this.files = files;
         this.root = root;
     }
 
@@ -37,6 +37,8 @@ final class ArchiveExtractor {
                 case ZIP -> zip(in);
                 case NONE -> throw ArtifactFault.lasting(archive + " is no archive");
             }
+        } catch (InvalidPathException e) {
+            throw ArtifactFault.lasting("the archive has an entry whose name is no path: " + e.getReason());
         }
         if (entryCount == 0) {
             throw ArtifactFault.lasting(
@@ -72,51 +74,23 @@ final class ArchiveExtractor {
     }
 
     private void directory(String name) throws IOException, ArtifactFault {
-        Path path = counted(name);
-        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            Files.deleteIfExists(path);
-            Files.createDirectories(path);
-        }
+        files.createDirectories(counted(name));
     }
 
     private void file(String name, InputStream content, int mode) throws IOException, ArtifactFault {
-        Path path = fresh(name);
-        try (OutputStream out = Files.newOutputStream(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            writtenBytes += BoundedCopy.copy(content, out, MAX_BYTES - writtenBytes);
-        }
-        Files.setPosixFilePermissions(path, permissions(mode));
+        files.write(
+                counted(name),
+                mode,
+                Owner.NONE,
+                out -> writtenBytes += BoundedCopy.copy(content, out, MAX_BYTES - writtenBytes));
     }
 
     private void symbolicLink(String name, String target) throws IOException, ArtifactFault {
-        Path path = fresh(name);
-        Path parent = path.getParent() == null ? root : path.getParent();
-        // The link may be used by later entries, so it must not lead out either.
-        ContainedPath.of(
-                root, root.relativize(parent.resolve(target).normalize()).toString());
-        Files.createSymbolicLink(path, Path.of(target));
+        files.createSymbolicLink(counted(name), Path.of(target));
     }
 
     private void hardLink(String name, String target) throws IOException, ArtifactFault {
-        Path path = fresh(name);
-        Path existing = ContainedPath.of(root, target);
-        if (!Files.isRegularFile(existing, LinkOption.NOFOLLOW_LINKS)) {
-            throw ArtifactFault.lasting(
-                    "the archive links \"" + name + "\" to \"" + target + "\", which is no file in it");
-        }
-        Files.createLink(path, existing);
-    }
-
-    /** A path at which nothing is, in a directory that is there. */
-    private Path fresh(String name) throws IOException, ArtifactFault {
-        Path path = counted(name);
-        if (path.equals(root)) {
-            throw ArtifactFault.lasting("the archive has an entry without a name");
-        }
-        if (path.getParent() != null) {
-            Files.createDirectories(path.getParent());
-        }
-        Files.deleteIfExists(path);
-        return path;
+        files.createLink(counted(name), below(target));
     }
 
     private Path counted(String name) throws IOException, ArtifactFault {
@@ -124,18 +98,14 @@ final class ArchiveExtractor {
         if (entryCount > ENTRIES_MAX) {
             throw ArtifactFault.lasting("an archive has more than " + ENTRIES_MAX + " entries, which is the limit");
         }
-        return ContainedPath.of(root, name);
+        return below(name);
     }
 
-    /** The nine lowest bits; never those that lend the owner's rights. */
-    private static Set<PosixFilePermission> permissions(int mode) {
-        PosixFilePermission[] all = PosixFilePermission.values(); // from the owner's reading to others' executing
-        Set<PosixFilePermission> granted = EnumSet.noneOf(PosixFilePermission.class);
-        for (int i = 0; i < all.length; i++) {
-            if (((mode >> (all.length - 1 - i)) & 1) == 1) {
-                granted.add(all[i]);
-            }
+    private Path below(String name) throws EscapingPathException {
+        Path path = root.resolve(name).normalize();
+        if (!path.startsWith(root)) {
+            throw new EscapingPathException(name);
         }
-        return granted;
+        return path;
     }
 }

@@ -1,5 +1,7 @@
 package dev.steppe.client.artifact;
 
+import dev.steppe.client.files.EscapingPathException;
+import dev.steppe.client.files.TaskFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -8,8 +10,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -22,6 +22,7 @@ public final class ArtifactDownload {
     private static final int CONNECT_MAX_MS = 10_000;
     private static final int READ_MAX_MS = 60_000;
     private static final int REDIRECTS_MAX = 10;
+    private static final int FILE_MODE = 0755; // A single file may be a program, and HTTP does not tell.
 
     private final ArtifactSource source;
     private final String mode;
@@ -39,7 +40,7 @@ public final class ArtifactDownload {
      * Checks the description of an artifact.
      *
      * @param address {@code http://…} or {@code https://…}
-     * @param destination relative to the directory; the file itself in the mode {@code file}, else its directory
+     * @param destination as the job names it; the file itself in the mode {@code file}, else its directory
      * @param mode {@code any}, {@code file} or {@code dir}
      * @param options {@code checksum} and {@code archive}
      */
@@ -49,48 +50,40 @@ public final class ArtifactDownload {
         ArtifactSource source = ArtifactSource.of(address, options);
         boolean isArchive = source.archive() != ArchiveKind.NONE;
         if (mode.equals("dir") && !isArchive) {
-            throw ArtifactFault.lasting("the artifact " + address + " has the mode dir, but is no archive");
+            throw ArtifactFault.lasting("the artifact " + source + " has the mode dir, but is no archive");
         } else if (!mode.equals("any") && !mode.equals("dir") && !mode.equals("file")) {
             throw ArtifactFault.lasting("an artifact has the mode \"" + mode + "\"; write any, dir or file");
         } else if (mode.equals("any") && !isArchive && source.fileName().isEmpty()) {
-            throw ArtifactFault.lasting("the artifact " + address + " has no file name; use the mode file, and a"
+            throw ArtifactFault.lasting("the artifact " + source + " has no file name; use the mode file, and a"
                     + " destination that names the file");
+        }
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            // The JDK's own refusal would quote the value.
+            if ((header.getKey() + header.getValue()).chars().anyMatch(c -> c == '\n' || c == '\r')) {
+                throw ArtifactFault.lasting("a header of the artifact " + source + " has a line break; remove it");
+            }
         }
         return new ArtifactDownload(source, mode, destination, Map.copyOf(headers));
     }
 
-    /**
-     * Downloads it into {@code directory}, where {@code scratch} is a place for the file until it is checked. An
-     * archive is unpacked, unless the mode is {@code file}.
-     */
-    public void into(Path directory, Path scratch) throws ArtifactFault {
+    /** Downloads and checks it, and only then places it. An archive is unpacked, unless the job wants a file. */
+    public void into(TaskFiles files) throws ArtifactFault {
         try {
-            Path target = ContainedPath.of(directory, destination);
-            Path file = Files.createTempFile(scratch, "artifact-", "");
-            try {
-                download(file);
-                if (source.archive() != ArchiveKind.NONE && !mode.equals("file")) {
-                    Files.createDirectories(target);
-                    new ArchiveExtractor(target).extract(file, source.archive());
-                } else {
-                    place(file, mode.equals("file") ? target : target.resolve(source.fileName()));
-                }
-            } finally {
-                Files.deleteIfExists(file);
+            Path target = files.resolve(destination);
+            Path file = files.temporary();
+            download(file);
+            if (source.archive() != ArchiveKind.NONE && !mode.equals("file")) {
+                files.createDirectories(target);
+                new ArchiveExtractor(files, target).extract(file, source.archive());
+                Files.delete(file);
+            } else {
+                files.place(file, mode.equals("file") ? target : target.resolve(source.fileName()), FILE_MODE);
             }
+        } catch (EscapingPathException e) {
+            throw ArtifactFault.lasting(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw ArtifactFault.passing("the artifact " + source.address() + " could not be fetched: " + e);
+            throw ArtifactFault.passing("the artifact " + source + " could not be fetched: " + e);
         }
-    }
-
-    /** A single file may be a program, and HTTP does not tell. */
-    private static void place(Path file, Path target) throws IOException {
-        Path parent = target.getParent();
-        if (parent != null) {
-            Files.createDirectories(parent);
-        }
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.move(file, target, StandardCopyOption.REPLACE_EXISTING);
     }
 
     private void download(Path file) throws IOException, ArtifactFault {
@@ -104,8 +97,8 @@ public final class ArtifactDownload {
         }
         String found = HexFormat.of().formatHex(digest.digest());
         if (!source.algorithm().isEmpty() && !found.equals(source.checksum())) {
-            throw ArtifactFault.lasting("the artifact " + source.address() + " has the checksum " + found
-                    + " instead of " + source.checksum() + "; it was changed or damaged");
+            throw ArtifactFault.passing("the artifact " + source + " has the checksum " + found + " instead of "
+                    + source.checksum() + "; it was changed or damaged");
         }
     }
 
@@ -117,7 +110,10 @@ public final class ArtifactDownload {
         }
     }
 
-    /** Follows redirections, but never from HTTPS to HTTP, and gives the headers only to the host that they are for. */
+    /**
+     * Follows redirections, but never from HTTPS to HTTP, and gives headers and credentials only to the host that they
+     * are for. Any status may be transient: a file that is missing may be about to be published.
+     */
     private HttpURLConnection connected() throws IOException, ArtifactFault {
         URI at = source.address();
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
@@ -126,6 +122,9 @@ public final class ArtifactDownload {
             connection.setReadTimeout(READ_MAX_MS);
             connection.setInstanceFollowRedirects(false);
             if (at.getHost().equals(source.address().getHost())) {
+                if (!source.authorization().isEmpty()) {
+                    connection.setRequestProperty("Authorization", source.authorization());
+                }
                 headers.forEach(connection::setRequestProperty);
             }
             int status = connection.getResponseCode();
@@ -135,13 +134,12 @@ public final class ArtifactDownload {
             }
             connection.disconnect();
             if (status < 300 || status >= 400 || location == null) {
-                String sentence = "the artifact " + at + " could not be fetched: the server answered " + status;
-                throw status >= 500 ? ArtifactFault.passing(sentence) : ArtifactFault.lasting(sentence);
+                throw ArtifactFault.passing("the artifact " + ArtifactSource.redacted(at)
+                        + " could not be fetched: the server answered " + status);
             }
             at = redirected(at, location);
         }
-        throw ArtifactFault.lasting(
-                "the artifact " + source.address() + " is redirected more than " + REDIRECTS_MAX + " times");
+        throw ArtifactFault.lasting("the artifact " + source + " is redirected more than " + REDIRECTS_MAX + " times");
     }
 
     private static URI redirected(URI from, String location) throws ArtifactFault {
@@ -153,9 +151,10 @@ public final class ArtifactDownload {
                 return to;
             }
         } catch (URISyntaxException e) {
-            throw ArtifactFault.lasting(
-                    "the artifact " + from + " is redirected to an invalid address: " + e.getReason());
+            throw ArtifactFault.lasting("the artifact " + ArtifactSource.redacted(from)
+                    + " is redirected to an invalid address: " + e.getReason());
         }
-        throw ArtifactFault.lasting("the artifact " + from + " is redirected to " + location + ", which is not safe");
+        throw ArtifactFault.lasting("the artifact " + ArtifactSource.redacted(from) + " is redirected to "
+                + ArtifactSource.redacted(location) + ", which is not safe");
     }
 }

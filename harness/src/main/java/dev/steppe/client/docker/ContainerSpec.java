@@ -1,5 +1,7 @@
 package dev.steppe.client.docker;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskLaunch;
@@ -25,6 +27,7 @@ record ContainerSpec(String image, boolean isPulled, SortedMap<String, String> c
     private static final Map<String, Object> LOGS =
             Map.of("Type", "json-file", "Config", Map.of("max-size", "20m", "max-file", "2"));
 
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final long NANOS_PER_THOUSANDTH = 1_000_000;
 
     /** @param labels by which the driver finds the container again */
@@ -60,6 +63,21 @@ record ContainerSpec(String image, boolean isPulled, SortedMap<String, String> c
         body.put("HostConfig", host);
         config.refuseRest("docker");
         return new ContainerSpec(image, isPulled, credentials, body);
+    }
+
+    /** The paths of the machine that the container mounts. */
+    List<Path> sources() {
+        JsonNode host = JSON.valueToTree(body.get("HostConfig"));
+        List<Path> sources = new ArrayList<>();
+        for (JsonNode bind : host.path("Binds")) {
+            sources.add(Path.of(bind.asText().substring(0, bind.asText().indexOf(':'))));
+        }
+        for (JsonNode mount : host.path("Mounts")) {
+            if (mount.path("Type").asText().equals("bind")) {
+                sources.add(Path.of(mount.path("Source").asText()));
+            }
+        }
+        return sources;
     }
 
     /** The image with its tag or digest. Without either, an engine would fetch all tags. */

@@ -160,16 +160,21 @@ public final class DockerDriver implements DriverValidator {
             warnings.add("the image \"" + spec.image() + "\" has the tag latest, which a node that has the image does"
                     + " not pull again; set force_pull, or name a version");
         }
-        if (!List.of("", "root", "0").contains(launch.user().split(":", -1)[0])) {
-            warnings.add("the user \"" + launch.user() + "\" can neither read /secrets nor write to /local, which"
-                    + " belong to the client's user");
-        }
         for (TaskOptions logging : launch.config().unread().objects("logging")) {
             if (logging.values().containsKey("config")) {
                 warnings.add("logging.config has no effect: the block logs says how much output is kept");
             }
         }
         return warnings;
+    }
+
+    @Override
+    public void prepareDirectories(TaskLaunch launch) throws DriverFault {
+        try {
+            ContainerDirectories.open(launch);
+        } catch (IOException e) {
+            throw DriverFault.passing("the task's directories could not be opened to its container: " + e);
+        }
     }
 
     @Override
@@ -180,6 +185,7 @@ public final class DockerDriver implements DriverValidator {
         try {
             JsonNode found = inspect(engine, name);
             if (found == null) {
+                ContainerDirectories.checkSources(launch.directories().task(), spec.sources());
                 create(engine, name, spec);
                 found = inspect(engine, name);
             }

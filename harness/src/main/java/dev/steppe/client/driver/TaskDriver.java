@@ -28,6 +28,12 @@ public interface TaskDriver extends AutoCloseable {
     void check(TaskLaunch launch) throws DriverFault;
 
     /**
+     * Lets the task's user write its directories. Called when they exist, before the client writes templates and
+     * artifacts, which then belong to the owner of the task's directory. May be called again for the same task.
+     */
+    default void prepareDirectories(TaskLaunch launch) throws DriverFault {}
+
+    /**
      * Starts a task. If a task with the same {@link TaskLaunch#runId} was started before, returns that task and starts
      * nothing, even if the task has ended since: a client that died may not know what it started.
      */

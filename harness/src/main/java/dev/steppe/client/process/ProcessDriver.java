@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,15 @@ abstract class ProcessDriver implements DriverValidator {
     }
 
     @Override
+    public final void prepareDirectories(TaskLaunch launch) throws DriverFault {
+        try {
+            FileOwner.give(launch.directories(), user(launch.user()));
+        } catch (IOException e) {
+            throw DriverFault.passing("the task's directories could not be given to its user: " + e);
+        }
+    }
+
+    @Override
     public final RunningTask start(TaskLaunch launch) throws DriverFault {
         String user = user(launch.user());
         Invocation how = invocation(launch.config().unread());
@@ -140,10 +150,29 @@ abstract class ProcessDriver implements DriverValidator {
             List<String> command = Programs.resolved(how.command(), launch);
             List<Path> inGroups =
                     groups().create(launch.runId(), how.isLimited() ? launch.limits() : null, how.isCpuHard());
-            return new ProcessTask(starter.start(launch, user, inGroups, command), starter, groups());
+            return new ProcessTask(starter.start(withLogin(launch, user), user, inGroups, command), starter, groups());
         } catch (IOException e) {
             throw DriverFault.passing("the task could not be set up: " + e);
         }
+    }
+
+    /** Adds the variables that describe the user, unless the job sets them. */
+    private static TaskLaunch withLogin(TaskLaunch launch, String user) {
+        SortedMap<String, String> env =
+                new TreeMap<>(TaskUser.login(user, launch.directories().task()));
+        env.putAll(launch.env());
+        return new TaskLaunch(
+                launch.runId(),
+                launch.allocationId(),
+                launch.task(),
+                launch.user(),
+                launch.config(),
+                env,
+                launch.directories(),
+                launch.ports(),
+                launch.devices(),
+                launch.mounts(),
+                launch.limits());
     }
 
     @Override

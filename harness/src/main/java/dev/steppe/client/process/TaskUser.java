@@ -6,11 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Map;
 
 /** The user that runs a task. Only a client that is root can choose. */
 final class TaskUser {
     private static final String DEFAULT = "nobody";
     private static final String ROOT_ID = "0";
+    private static final int PASSWD_HOME_COLUMN = 5;
     private static final String OWN_ID = id("");
 
     private TaskUser() {}
@@ -85,15 +87,38 @@ final class TaskUser {
         return ProcessSignals.waitFor(process) == 0;
     }
 
+    /**
+     * {@code USER}, {@code LOGNAME} and {@code HOME}. A user without a home, such as {@code nobody}, gets the task's
+     * directory.
+     *
+     * @param user empty = the client's
+     */
+    static Map<String, String> login(String user, Path taskDirectory) {
+        String name = System.getProperty("user.name");
+        String home = System.getProperty("user.home");
+        if (!user.isEmpty()) {
+            String[] entry = output("getent", "passwd", "--", user).split(":", -1);
+            boolean isFound = entry.length > PASSWD_HOME_COLUMN;
+            name = isFound ? entry[0] : user;
+            home = isFound ? entry[PASSWD_HOME_COLUMN] : "";
+        }
+        boolean hasHome = home.startsWith("/") && Files.isDirectory(Path.of(home));
+        return Map.of("USER", name, "LOGNAME", name, "HOME", hasHome ? home : taskDirectory.toString());
+    }
+
     /** The number of a user, of this process's if the name is empty; empty if there is no such user. */
     private static String id(String user) {
+        return user.isEmpty() ? output("id", "-u") : output("id", "-u", "--", user);
+    }
+
+    /** What a command prints; empty if it fails. */
+    private static String output(String... command) {
         try {
-            ProcessBuilder builder =
-                    user.isEmpty() ? new ProcessBuilder("id", "-u") : new ProcessBuilder("id", "-u", "--", user);
-            Process process =
-                    builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
-            String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return ProcessSignals.waitFor(process) == 0 ? answer.strip() : "";
+            Process process = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return ProcessSignals.waitFor(process) == 0 ? output.strip() : "";
         } catch (IOException e) {
             return "";
         }

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.steppe.client.files.TaskFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -16,9 +18,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +37,7 @@ final class ArtifactDownloadTest {
     private Path scratch;
 
     private final Map<String, byte[]> files = new ConcurrentHashMap<>();
+    private final AtomicReference<String> authorization = new AtomicReference<>();
     private HttpServer server;
     private Path task;
 
@@ -44,6 +50,10 @@ final class ArtifactDownloadTest {
             if (exchange.getRequestURI().getPath().equals("/moved")) {
                 exchange.getResponseHeaders().set("Location", "/tool");
                 exchange.sendResponseHeaders(302, -1);
+            } else if (exchange.getRequestURI().getPath().equals("/tool")
+                    && !Objects.equals(
+                            authorization.get(), exchange.getRequestHeaders().getFirst("Authorization"))) {
+                exchange.sendResponseHeaders(401, -1);
             } else if (content == null) {
                 exchange.sendResponseHeaders(404, -1);
             } else {
@@ -62,7 +72,21 @@ final class ArtifactDownloadTest {
 
     private void fetch(String name, String destination, String mode, Map<String, String> options) throws ArtifactFault {
         String address = "http://127.0.0.1:" + server.getAddress().getPort() + "/" + name;
-        ArtifactDownload.of(address, destination, mode, options, Map.of()).into(task, scratch);
+        fetch(ArtifactDownload.of(address, destination, mode, options, Map.of()));
+    }
+
+    private void fetch(ArtifactDownload download) throws ArtifactFault {
+        try (TaskFiles taskFiles = new TaskFiles(task)) {
+            download.into(taskFiles);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void fetchAs(String userInfo, String name) throws ArtifactFault {
+        String address =
+                "http://" + userInfo + "@127.0.0.1:" + server.getAddress().getPort() + "/" + name;
+        fetch(ArtifactDownload.of(address, "local/file", "file", Map.of(), Map.of()));
     }
 
     /** An archive made by the system's tar. */
@@ -96,6 +120,29 @@ final class ArtifactDownloadTest {
         String wrong = refusal(() -> fetch("tool", "local/", "any", Map.of("checksum", "md5:" + "0".repeat(32))));
         assertTrue(wrong.contains("instead of 000"), wrong);
         assertTrue(refusal(() -> fetch("absent", "local/", "any", Map.of())).endsWith("the server answered 404"));
+    }
+
+    @Test
+    void sendsTheCredentialsOfItsAddressThroughARedirect() throws Exception {
+        files.put("/tool", new byte[1]);
+        authorization.set(
+                "Basic " + Base64.getEncoder().encodeToString("reader:a/b+c@d".getBytes(StandardCharsets.UTF_8)));
+        fetchAs("reader:a%2Fb+c@d", "moved");
+        assertEquals(1, Files.size(task.resolve("local/file")));
+    }
+
+    @Test
+    void showsNoSecretOfItsAddress() {
+        for (String password : new String[] {"swordfish", "swordfish%", "swordfish/ a", "swordfish? a", "swordfish#"}) {
+            String refusal = refusal(() -> fetchAs("reader:" + password, "tool?token=swordfish"));
+            assertFalse(refusal.contains("swordfish"), refusal);
+        }
+    }
+
+    @Test
+    void leavesAMissingFileToTheRestartPolicy() {
+        assertFalse(assertThrows(ArtifactFault.class, () -> fetch("absent", "local/", "any", Map.of()))
+                .isLasting());
     }
 
     @Test
@@ -148,8 +195,10 @@ final class ArtifactDownloadTest {
 
     @Test
     void noLinkLeavesTheTask() throws Exception {
-        files.put("/link.tar", tar("mkdir a; ln -s /tmp a/out; tar -c a"));
+        files.put("/link.tar", tar("ln -s '" + scratch + "' out; echo x > x; tar -c --transform='s,^x,out/x,' out x"));
         assertTrue(refusal(() -> fetch("link.tar", "local", "any", Map.of())).contains("leads out"));
+        assertEquals(scratch, Files.readSymbolicLink(task.resolve("local/out")));
+        assertFalse(Files.exists(scratch.resolve("x")));
         Files.createSymbolicLink(task.resolve("escape"), scratch);
         files.put("/tool", new byte[1]);
         assertTrue(

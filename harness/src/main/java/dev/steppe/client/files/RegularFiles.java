@@ -1,4 +1,4 @@
-package dev.steppe.client;
+package dev.steppe.client.files;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,11 +10,11 @@ import java.nio.file.attribute.BasicFileAttributes;
  * Checks a file that a task can replace, before the client opens it: opening a named pipe blocks until somebody opens
  * its other end, and a device may never end. Java cannot open a file without blocking.
  */
-final class RegularFiles {
+public final class RegularFiles {
     private RegularFiles() {}
 
     /** Refuses {@code file} if it is a named pipe, a socket or a device. It need not exist. */
-    static void refuseSpecial(Path file) throws IOException {
+    public static void refuseSpecial(Path file) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             refuseSpecial(
                     String.valueOf(file.getFileName()),

@@ -1,0 +1,76 @@
+package dev.steppe.client.docker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.steppe.client.driver.DriverContext;
+import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.driver.TaskLimits;
+import dev.steppe.client.driver.TaskOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The directories that a container mounts; no engine is needed. */
+final class ContainerDirectoriesTest {
+    @TempDir
+    private Path allocation;
+
+    private Path task;
+
+    @BeforeEach
+    void create() throws IOException {
+        task = allocation.resolve("main");
+        Files.createDirectories(task.resolve("local"));
+        Files.createDirectories(task.resolve("secrets"));
+        Files.setAttribute(task, "unix:mode", 0755);
+    }
+
+    private TaskLaunch launch(String option, Object value) {
+        return new TaskLaunch(
+                "run",
+                "allocation",
+                "main",
+                "app",
+                TaskOptions.of(Map.of("image", "a", option, List.of(value))),
+                Collections.emptySortedMap(),
+                new TaskLaunch.Directories(task, allocation.resolve("alloc"), task, task),
+                List.of(),
+                List.of(),
+                new TaskLimits(100, 100, List.of(), 1 << 20, 0));
+    }
+
+    private void check(String option, Object value) throws IOException, DriverFault {
+        ContainerSpec spec = ContainerSpec.of(launch(option, value), new DriverContext(task, Map.of()), Map.of());
+        ContainerDirectories.checkSources(task, spec.sources());
+    }
+
+    @Test
+    void refusesASourceThatALinkLeadsOut() throws IOException, DriverFault {
+        Files.createSymbolicLink(task.resolve("local/out"), allocation);
+        Files.createSymbolicLink(task.resolve("local/in"), Path.of("../secrets"));
+        check("volumes", "local/in:/a");
+        check("volumes", "local/not/yet:/a");
+        assertThrows(DriverFault.class, () -> check("volumes", "local/out:/a"));
+        assertThrows(
+                DriverFault.class,
+                () -> check("mount", Map.of("type", "bind", "source", "local/out/new", "target", "/a")));
+    }
+
+    @Test
+    void opensTheDirectoriesToTheContainerButNotToTheMachine() throws IOException {
+        ContainerDirectories.open(launch("args", "a"));
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(task)));
+        for (String name : List.of("local", "secrets")) {
+            assertEquals("rwxrwxrwx", PosixFilePermissions.toString(Files.getPosixFilePermissions(task.resolve(name))));
+        }
+    }
+}
