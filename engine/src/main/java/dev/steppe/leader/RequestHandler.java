@@ -201,6 +201,9 @@ public final class RequestHandler {
                     ? validator.violation(command, view, pendingRegistrations)
                     : validator.refusal(command, view, pendingRegistrations);
         }
+        if (refusal == null && command instanceof Command.RegisterNodes register) {
+            refusal = ClonedNodes.refusal(register.nodes(), view);
+        }
         if (refusal != null) {
             answered.accept(new Refused(propose.requestId(), refusal));
         } else if (command instanceof Command.RegisterNodes register) {

@@ -3,6 +3,7 @@ package dev.steppe.client;
 import dev.steppe.model.placement.Allocation.Health;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far an allocation has come: what a restarted client must know besides the assignment. Stored as JSON; members may
@@ -11,9 +12,15 @@ import java.util.SortedMap;
  * @param isStopping whether it was told to stop
  * @param description why it does not run; empty if it does
  * @param healthOf the deployment that {@code health} is for
+ * @param bootId the {@link BootId} in which a server last wanted the allocation; null in records of earlier releases
  */
 record AllocationProgress(
-        boolean isStopping, String description, Health health, long healthOf, SortedMap<String, TaskProgress> tasks) {
+        boolean isStopping,
+        String description,
+        Health health,
+        long healthOf,
+        SortedMap<String, TaskProgress> tasks,
+        @Nullable String bootId) {
     /**
      * One task.
      *
@@ -23,7 +30,7 @@ record AllocationProgress(
      * @param isPrepared whether artifacts and templates are there
      * @param isPaused whether the latest run has ended and the next one was not begun
      * @param templates those with which the latest run began, or of whose change it has learnt since
-     * @param restartsMs wall clock of the restarts that still count
+     * @param restartsMs the restarts that still count, by {@link ClientParts#steadyMs}
      */
     record TaskProgress(
             TaskState state,

@@ -31,6 +31,7 @@ final class AllocationRunner {
     private final Consumer<AllocationRunner> changed;
     private final SortedMap<String, TaskRunner> tasks = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
+    private final StartGate gate;
     private ServiceChecks checks;
     private AssignedAllocation allocation;
     private GroupSettings settings;
@@ -67,6 +68,7 @@ final class AllocationRunner {
         Health decided =
                 earlier != null && earlier.healthOf() == allocation.deploymentId() ? earlier.health() : Health.UNKNOWN;
         health = new HealthTracker(allocation.group().update(), parts.loop().nowMs(), decided);
+        gate = new StartGate(earlier, () -> any(TaskRunner::isResuming));
         for (Task task : allocation.group().tasks()) {
             TaskProgress progress = earlier == null ? null : earlier.tasks().get(task.name());
             isChecked |= progress != null
@@ -86,7 +88,7 @@ final class AllocationRunner {
         TaskLife life = task.life();
         boolean endsBySuccess = !life.sidecar() && (isBatch || life.phase() != Phase.MAIN);
         return new TaskRunner(
-                parts, allocation, task, settingsOf(task), directories, endsBySuccess, progress, this::advance);
+                parts, allocation, task, settingsOf(task), directories, endsBySuccess, progress, gate, this::advance);
     }
 
     private GroupSettings.Task settingsOf(Task task) {
@@ -105,9 +107,15 @@ final class AllocationRunner {
         return Optional.ofNullable(tasks.get(name));
     }
 
-    /** Whether a run is the latest one of a task that is not dead. */
-    boolean isNeeded(String runId) {
-        return tasks.values().stream().anyMatch(task -> task.isNeeded(runId));
+    /** Takes over a run of an earlier client; false if it is not the latest one of a task that is not dead. */
+    boolean adopt(String runId) {
+        return any(task -> task.adopt(runId));
+    }
+
+    /** A server wants the allocation here. */
+    void confirm() {
+        gate.confirm();
+        advance();
     }
 
     /** Takes a newer version of the job that needs no new processes. */
@@ -324,12 +332,12 @@ final class AllocationRunner {
         if (maxMs == 0 || durationTimer != null) {
             return;
         }
-        long startedAtMs = tasks.values().stream()
+        long ranMs = tasks.values().stream()
                 .filter(task -> task.life().phase() == Phase.MAIN)
-                .mapToLong(task -> task.history().state().startedAtMs())
-                .min()
+                .mapToLong(TaskRunner::sinceStartMs)
+                .max()
                 .orElse(0);
-        long leftMs = Math.max(0, startedAtMs + maxMs - parts.epochMs());
+        long leftMs = Math.max(0, maxMs - ranMs);
         durationTimer = parts.loop().after(leftMs, () -> stop("it ran as long as MaxRunDuration allows"));
     }
 
@@ -347,11 +355,11 @@ final class AllocationRunner {
                 return;
             }
         }
-        boolean hasRun =
-                any(task -> task.life().phase() == Phase.MAIN && task.history().hasStarted());
+        // Only an allocation of which nothing was even set up leaves nothing to clean up.
+        boolean hasBegun = any(TaskRunner::hasBegun);
         tasks.values().stream()
                 .filter(task -> task.life().phase() == Phase.POSTSTOP)
-                .forEach(hasRun ? TaskRunner::start : TaskRunner::stop);
+                .forEach(hasBegun ? TaskRunner::start : TaskRunner::stop);
     }
 
     private void watchHealth() {
@@ -385,7 +393,8 @@ final class AllocationRunner {
     AllocationProgress progress() {
         SortedMap<String, TaskProgress> all = new TreeMap<>();
         tasks.forEach((name, task) -> all.put(name, task.progress()));
-        return new AllocationProgress(isStopping, description, health.health(), allocation.deploymentId(), all);
+        return new AllocationProgress(
+                isStopping, description, health.health(), allocation.deploymentId(), all, gate.bootId());
     }
 
     List<CheckResult> checks() {

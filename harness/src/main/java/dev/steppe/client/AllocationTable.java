@@ -41,6 +41,8 @@ final class AllocationTable {
     private final Map<AllocationId, AllocationRunner> runners = new LinkedHashMap<>();
     private final Map<AllocationId, Reported> reported = new HashMap<>();
     private final Set<AllocationId> forgotten = new HashSet<>();
+    /** Reported as failed because their record is damaged; they never run here again. */
+    private final Set<AllocationId> damaged = new HashSet<>();
     /** Those with tasks to which a change of variables matters. */
     private final Set<AllocationId> watching = new TreeSet<>();
 
@@ -69,13 +71,15 @@ final class AllocationTable {
             }
         }
         parts.loop().execute(this::startFree);
+        parts.loop().execute(contact::contacted); // The silence counts from here.
     }
 
     /**
-     * Whether a run that a driver knows may still be running for a restored allocation. Called before the loop starts.
+     * Gives a run that a driver knows to its restored allocation; false if none needs it. Called before the loop
+     * starts.
      */
-    boolean isNeeded(String runId) {
-        return runners.values().stream().anyMatch(runner -> runner.isNeeded(runId));
+    boolean adopt(String runId) {
+        return runners.values().stream().anyMatch(runner -> runner.adopt(runId));
     }
 
     private AllocationRunner runner(AssignedAllocation allocation, @Nullable AllocationProgress earlier) {
@@ -90,7 +94,7 @@ final class AllocationTable {
             String digits = name.replace("-", "");
             long term = Long.parseUnsignedLong(digits, 0, HALF_ID, 16);
             AllocationId id = new AllocationId(term, Long.parseUnsignedLong(digits, HALF_ID, 2 * HALF_ID, 16));
-            store.delete(name);
+            damaged.add(id);
             listener.changed(new AllocationUpdate(
                     id,
                     ClientStatus.FAILED,
@@ -99,14 +103,17 @@ final class AllocationTable {
                     "the client's record of it is damaged, so it was stopped",
                     Collections.emptySortedMap(),
                     List.of()));
-        } catch (IOException | RuntimeException e) {
-            LOG.log(Level.WARNING, "the record of " + name + " is damaged and cannot be deleted", e);
+        } catch (NumberFormatException | IndexOutOfBoundsException e) {
+            LOG.log(Level.WARNING, "{0} is not the record of an allocation, and is ignored", name);
         }
     }
 
     void run(AssignedAllocation allocation) {
         AllocationRunner known = runners.get(allocation.id());
-        if (known != null && known.allocation().equals(allocation)) {
+        if (damaged.contains(allocation.id())) {
+            return;
+        } else if (known != null && known.allocation().equals(allocation)) {
+            known.confirm();
             return;
         }
         try {
@@ -119,11 +126,13 @@ final class AllocationTable {
         }
         if (known != null) {
             known.update(allocation);
+            known.confirm();
+            contact.look();
             return;
         }
         AllocationRunner runner = runner(allocation, null);
         runners.put(allocation.id(), runner);
-        changed(runner);
+        runner.confirm();
         startFree();
         contact.look();
     }
@@ -162,11 +171,12 @@ final class AllocationTable {
 
     void forget(AllocationId id) {
         AllocationRunner runner = runners.get(id);
-        if (runner == null) {
-            return;
+        if (runner != null) {
+            forgotten.add(id);
+            changed(runner);
+        } else if (damaged.remove(id)) {
+            delete(id);
         }
-        forgotten.add(id);
-        changed(runner);
     }
 
     Set<AllocationId> ids() {
@@ -197,6 +207,11 @@ final class AllocationTable {
 
     void contacted() {
         contact.contacted();
+    }
+
+    /** Any thread. */
+    long contactIntervalMs() {
+        return contact.intervalMs();
     }
 
     private void changed(AllocationRunner runner) {

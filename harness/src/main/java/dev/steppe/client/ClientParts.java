@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param drivers by name
  * @param volumes that tasks may mount
  * @param servers answer questions about allocations
+ * @param epochOffsetMs wall clock minus monotonic clock, when the client started
  */
 record ClientParts(
         ClientConfig config,
@@ -28,7 +29,8 @@ record ClientParts(
         Executor checkers,
         Map<String, TaskDriver> drivers,
         NodeVolumes volumes,
-        ClientListener servers) {
+        ClientListener servers,
+        long epochOffsetMs) {
     ClientParts {
         drivers = Collections.unmodifiableMap(new TreeMap<>(drivers));
     }
@@ -53,7 +55,15 @@ record ClientParts(
         });
     }
 
-    /** Wall clock. */
+    /**
+     * For durations that a later client continues: the wall clock at the client's start, advanced by the monotonic
+     * clock. Setting the machine's time does not move it.
+     */
+    long steadyMs() {
+        return loop.nowMs() + epochOffsetMs;
+    }
+
+    /** Wall clock, for times that people read. */
     long epochMs() {
         return config.epochClock().time();
     }

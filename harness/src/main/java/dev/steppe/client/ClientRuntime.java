@@ -81,7 +81,15 @@ public final class ClientRuntime implements AutoCloseable {
         usage = new UsageMeter(
                 new Sampler.Threads(loop, samplers, config.nanoClock(), config.epochClock()), config.directory());
         parts = new ClientParts(
-                config, announcement.node, loop, workers, checkers, drivers.byName(), volumes, listener);
+                config,
+                announcement.node,
+                loop,
+                workers,
+                checkers,
+                drivers.byName(),
+                volumes,
+                listener,
+                config.epochClock().time() - loop.nowMs());
         allocations = new AllocationTable(
                 parts, new AllocationStore(config.directory().resolve("state")), listener);
     }
@@ -136,7 +144,7 @@ public final class ClientRuntime implements AutoCloseable {
             drivers = DriverSet.open(config);
             ClientRuntime runtime = new ClientRuntime(config, declared, drivers, listener, lock);
             runtime.allocations.restore();
-            drivers.removeOthers(runtime.allocations::isNeeded);
+            drivers.removeOthers(runtime.allocations::adopt);
             runtime.lookLater();
             runtime.loop.start();
             isOpen = true;
@@ -214,7 +222,8 @@ public final class ClientRuntime implements AutoCloseable {
 
     /**
      * Runs an allocation. One that it runs already is updated in place; so it does no harm to repeat the call. The
-     * allocation begins when those have ended that hold its ports, cores or devices.
+     * allocation begins when those have ended that hold its ports, cores or devices. After a reboot, tasks start again
+     * only when this is called.
      */
     public void run(AssignedAllocation allocation) {
         loop.execute(() -> allocations.run(allocation));
@@ -246,6 +255,13 @@ public final class ClientRuntime implements AutoCloseable {
     /** A server has answered. Until the first call, the client counts from its start. */
     public void contacted() {
         loop.execute(allocations::contacted);
+    }
+
+    /**
+     * How often {@link #contacted} is needed so that no allocation stops itself; {@code Long.MAX_VALUE} if none would.
+     */
+    public long contactIntervalMs() {
+        return allocations.contactIntervalMs();
     }
 
     /** Stops a task and starts it again; all running tasks of the allocation if {@code task} is empty. */

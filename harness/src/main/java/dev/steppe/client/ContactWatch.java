@@ -9,9 +9,15 @@ import org.jspecify.annotations.Nullable;
  * never the second one. All others go on. Owned by the client's thread.
  */
 final class ContactWatch {
+    /** A shorter silence is no sign of a lost connection. The servers wait longer than this for a replacement. */
+    private static final long SILENCE_MIN_MS = 2_000;
+
+    private static final int CONTACTS_PER_SILENCE = 4;
+
     private final EventLoop loop;
     private final Supplier<Collection<AllocationRunner>> runners;
     private long contactMs;
+    private volatile long intervalMs = Long.MAX_VALUE;
     private EventLoop.@Nullable Timer timer;
 
     ContactWatch(EventLoop loop, Supplier<Collection<AllocationRunner>> runners) {
@@ -26,21 +32,33 @@ final class ContactWatch {
         look();
     }
 
+    /** How often a server must be contacted; {@code Long.MAX_VALUE} if no allocation cares. Any thread. */
+    long intervalMs() {
+        return intervalMs;
+    }
+
     /** Stops what is due, and looks again when the next one is. */
     void look() {
         loop.cancel(timer);
         timer = null;
         long silentMs = loop.nowMs() - contactMs;
         long nextMs = Long.MAX_VALUE;
+        long shortestMs = Long.MAX_VALUE;
         for (AllocationRunner runner : runners.get()) {
             long stopAfterMs =
                     runner.allocation().group().policies().disconnect().stopOnClientAfterMs();
-            if (stopAfterMs > 0 && silentMs >= stopAfterMs) {
+            if (stopAfterMs == 0 || runner.isDead()) {
+                continue;
+            }
+            long silenceMaxMs = Math.max(SILENCE_MIN_MS, stopAfterMs);
+            if (silentMs >= silenceMaxMs) {
                 runner.stop("no server has answered for " + silentMs / 1_000 + " s");
-            } else if (stopAfterMs > 0) {
-                nextMs = Math.min(nextMs, stopAfterMs - silentMs);
+            } else {
+                nextMs = Math.min(nextMs, silenceMaxMs - silentMs);
+                shortestMs = Math.min(shortestMs, silenceMaxMs / CONTACTS_PER_SILENCE);
             }
         }
+        intervalMs = shortestMs;
         if (nextMs < Long.MAX_VALUE) {
             timer = loop.after(nextMs, this::look);
         }

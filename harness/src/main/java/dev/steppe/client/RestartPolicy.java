@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides whether a task that ended is started again. Counts by the wall clock, so that a restart of the client
- * forgives nothing. Owned by the client's thread.
+ * Decides whether a task that ended is started again. Counts by {@link ClientParts#steadyMs}, so that a restart of the
+ * client forgives nothing. Owned by the client's thread.
  */
 final class RestartPolicy {
     private final List<Long> restartsMs;
@@ -33,11 +33,15 @@ final class RestartPolicy {
     long leftMs(Restart settings, long decidedMs, long nowMs) {
         // In the mode delay, the restart was counted for the time at which it is allowed.
         long allowedMs = restartsMs.isEmpty() ? 0 : restartsMs.get(restartsMs.size() - 1);
-        return Math.max(0, Math.max(decidedMs + settings.delayMs(), allowedMs) - nowMs);
+        long leftMs = Math.max(decidedMs + settings.delayMs(), allowedMs) - nowMs;
+        // The machine's time may have been set back between the two clients.
+        long longestMs = Math.max(settings.delayMs(), settings.isDelaying() ? settings.intervalMs() : 0);
+        return Math.max(0, Math.min(leftMs, longestMs));
     }
 
     /** What happens to a task that ended at {@code nowMs}; a restart is counted at once. */
     Decision decide(Restart settings, long nowMs) {
+        restartsMs.replaceAll(whenMs -> Math.min(whenMs, nowMs));
         restartsMs.removeIf(whenMs -> whenMs <= nowMs - settings.intervalMs());
         if (restartsMs.size() < settings.attempts()) {
             restartsMs.add(nowMs);

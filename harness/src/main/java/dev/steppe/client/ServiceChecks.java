@@ -148,12 +148,9 @@ final class ServiceChecks {
                 .filter(task -> watched.task.isEmpty() || task.name().equals(watched.task))
                 .filter(TaskRunner::isRunning)
                 .toList();
-        long startedAtMs = concerned.stream()
-                .mapToLong(task -> task.history().state().startedAtMs())
-                .max()
-                .orElse(Long.MAX_VALUE);
         // While the task does not run, its failures say nothing about the next start.
-        boolean counts = startedAtMs < Long.MAX_VALUE && parts.epochMs() - startedAtMs >= restart.graceMs();
+        boolean counts =
+                !concerned.isEmpty() && concerned.stream().allMatch(task -> task.sinceStartMs() >= restart.graceMs());
         watched.failureCount = counts ? watched.failureCount + 1 : 0;
         if (restart.limit() > 0 && watched.failureCount >= restart.limit()) {
             String message = "The check \"" + watched.check.name() + "\" has failed " + watched.failureCount

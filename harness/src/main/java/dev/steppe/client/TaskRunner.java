@@ -8,7 +8,6 @@ import dev.steppe.client.TaskState.Phase;
 import dev.steppe.client.artifact.ArtifactFault;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
-import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskExit;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.need.TaskLife;
@@ -30,7 +29,6 @@ final class TaskRunner {
     private static final System.Logger LOG = System.getLogger(TaskRunner.class.getName());
     private static final String DEFAULT_SIGNAL = "SIGTERM";
     private static final long AGAIN_MS = 10_000;
-    private static final int RUN_DIGITS = 10;
     private static final Map<String, String> FAILS_TASK = Map.of("fails_task", "true");
 
     private final ClientParts parts;
@@ -40,10 +38,17 @@ final class TaskRunner {
     private final boolean endsBySuccess;
     private final TaskHistory history;
     private final RestartPolicy restarts;
+    private final StartGate gate;
+    private final TaskRuns runs;
     private Task task;
     private GroupSettings.Task settings;
     private Step step;
     private int runCount;
+    /** The latest run that an earlier client started; 0 = none. Beyond {@code runCount} if its record is outdated. */
+    private int inheritedRun;
+    /** By {@link ClientParts#steadyMs}. */
+    private long startedMs;
+
     private String handle;
     private boolean isPrepared;
     private final TemplateUpdates templates;
@@ -91,6 +96,7 @@ final class TaskRunner {
             TaskDirectories directories,
             boolean endsBySuccess,
             @Nullable TaskProgress earlier,
+            StartGate gate,
             Runnable changed) {
         this.parts = parts;
         this.allocation = allocation;
@@ -98,14 +104,18 @@ final class TaskRunner {
         this.settings = settings;
         this.directories = directories;
         this.endsBySuccess = endsBySuccess;
+        this.gate = gate;
         this.changed = changed;
         TaskProgress start = earlier != null
                 ? earlier
                 : new TaskProgress(TaskHistory.received(parts.epochMs()), 0, "", false, false, List.of(), List.of());
         history = new TaskHistory(parts.config().epochClock(), start.state());
         restarts = new RestartPolicy(start.restartsMs());
+        runs = new TaskRuns(parts, allocation.id(), task);
         runCount = start.runCount();
         handle = start.handle();
+        inheritedRun = handle.isEmpty() ? 0 : runCount;
+        startedMs = Math.min(start.state().startedAtMs(), parts.steadyMs());
         isPrepared = start.isPrepared();
         templates = new TemplateUpdates(parts, this, start.templates());
         wasPaused = start.isPaused();
@@ -153,6 +163,21 @@ final class TaskRunner {
         return history.hasStarted() && !isRewound;
     }
 
+    /** Whether its setup has begun. */
+    boolean hasBegun() {
+        return history.state().events().size() > 1; // The first one is its arrival.
+    }
+
+    /** Whether the run of an earlier client is being looked for. */
+    boolean isResuming() {
+        return step == Step.BUSY && inheritedRun > 0 && inheritedRun == runCount;
+    }
+
+    /** The time since its latest start. */
+    long sinceStartMs() {
+        return parts.steadyMs() - startedMs;
+    }
+
     /** The task, if it runs. */
     Optional<RunningTask> running() {
         return step == Step.RUNNING ? Optional.ofNullable(running) : Optional.empty();
@@ -166,7 +191,7 @@ final class TaskRunner {
 
     /** Starts the task, or goes on where an earlier client was. Does nothing if it was called before. */
     void start() {
-        if (step != Step.WAITING) {
+        if (step != Step.WAITING || isHeldBack()) {
             return;
         }
         if (isRewound && isPrepared) {
@@ -174,7 +199,7 @@ final class TaskRunner {
             launch();
         } else if (wasPaused) {
             wasPaused = false;
-            pause(restarts.leftMs(settings.restart(), history.state().lastRestartMs(), parts.epochMs()));
+            pause(restarts.leftMs(settings.restart(), history.state().lastRestartMs(), parts.steadyMs()));
         } else if (runCount > 0) {
             resume();
         } else {
@@ -185,6 +210,12 @@ final class TaskRunner {
             }
             parts.offload(() -> setup().prepare(), this::prepared);
         }
+    }
+
+    /** A run that exists is always looked for, and a poststop task cleans up whatever the servers want. */
+    private boolean isHeldBack() {
+        boolean isRunFound = inheritedRun > runCount || (inheritedRun > 0 && inheritedRun == runCount && !wasPaused);
+        return !isRunFound && life().phase() != TaskLife.Phase.POSTSTOP && !gate.isOpen();
     }
 
     TaskSetup setup() throws DriverFault {
@@ -210,7 +241,7 @@ final class TaskRunner {
             start();
             return;
         }
-        runCount++;
+        runCount = Math.max(runCount + 1, inheritedRun);
         handle = "";
         templates.starting();
         run();
@@ -224,43 +255,20 @@ final class TaskRunner {
         parts.offload(
                 () -> {
                     // A start that seemed to fail may have succeeded after all.
-                    removeRuns(number - 1);
-                    return parts.driver(task.driver()).start(setup().launch(runPrefix() + number, variables));
+                    runs.remove(number - 1);
+                    return parts.driver(task.driver()).start(setup().launch(runs.id(number), variables));
                 },
                 this::started);
     }
 
-    private String runPrefix() {
-        return allocation.id() + "." + TaskFileNames.inRunId(task.name()) + ".";
-    }
-
-    /** The number of one of this task's runs; -1 for others. */
-    private int numberOf(String runId) {
-        String prefix = runPrefix();
-        String number = runId.startsWith(prefix) ? runId.substring(prefix.length()) : "";
-        boolean isNumber = !number.isEmpty()
-                && number.length() < RUN_DIGITS
-                && number.chars().allMatch(c -> c >= '0' && c <= '9');
-        return isNumber ? Integer.parseInt(number) : -1;
-    }
-
-    /** Lets the driver forget the runs up to {@code lastNumber}, and ends those that still run. Called by workers. */
-    private void removeRuns(int lastNumber) throws DriverFault {
-        if (lastNumber == 0) {
-            return;
+    /** Takes over a run that may go on: the latest one, or one that the record lacks. False for all others. */
+    boolean adopt(String runId) {
+        int number = runs.numberOf(runId);
+        if (step == Step.DEAD || number < runCount) {
+            return false;
         }
-        TaskDriver driver = parts.driver(task.driver());
-        for (Map.Entry<String, String> run : driver.handles().entrySet()) {
-            int number = numberOf(run.getKey());
-            if (number >= 0 && number <= lastNumber) {
-                DriverSet.end(driver.attach(run.getValue()));
-            }
-        }
-    }
-
-    /** Whether a run may go on: the latest one, or one that the client did not live to record. */
-    boolean isNeeded(String runId) {
-        return step != Step.DEAD && numberOf(runId) >= runCount;
+        inheritedRun = Math.max(inheritedRun, number);
+        return true;
     }
 
     private void started(@Nullable RunningTask found, @Nullable Exception fault) {
@@ -275,6 +283,7 @@ final class TaskRunner {
         handle = found.handle();
         isRewound = false;
         history.started();
+        startedMs = parts.steadyMs();
         follow(found);
     }
 
@@ -326,6 +335,7 @@ final class TaskRunner {
         }
         cancelTimer();
         running = null;
+        isShutdownDelayed = false;
         history.terminated(exit);
         if (isStopping) {
             history.add("Killed", "Task successfully killed");
@@ -339,16 +349,25 @@ final class TaskRunner {
             launch();
         } else if (exit.isSuccess() && endsBySuccess && !isUnhealthy) {
             die(false);
+        } else if (isInterruption(exit)) {
+            gate.interrupt();
+            rewound();
+            changed.run();
         } else {
             restart();
         }
+    }
+
+    /** Whether the run ended with the machine, which is no failure of the task. */
+    private boolean isInterruption(TaskExit exit) {
+        return runCount <= inheritedRun && !isUnhealthy && (gate.isRebooted() || exit.exitCode() == TaskExit.UNKNOWN);
     }
 
     private void restart() {
         isRestarting = false;
         isRewinding = false;
         isUnhealthy = false;
-        RestartPolicy.Decision decision = restarts.decide(settings.restart(), parts.epochMs());
+        RestartPolicy.Decision decision = restarts.decide(settings.restart(), parts.steadyMs());
         if (decision.delayMs() < 0) {
             history.add("Not Restarting", decision.reason(), FAILS_TASK);
             die(true);
@@ -390,14 +409,7 @@ final class TaskRunner {
         history.died(isFailure);
         handle = "";
         changed.run();
-        int last = runCount;
-        parts.workers().execute(() -> {
-            try {
-                removeRuns(last);
-            } catch (DriverFault e) {
-                LOG.log(Level.WARNING, "what remains of " + runPrefix() + last + " could not be removed", e);
-            }
-        });
+        runs.removeLater(Math.max(runCount, inheritedRun));
     }
 
     /** Ends a task that cannot run here, before anything of it has started. */
@@ -420,10 +432,22 @@ final class TaskRunner {
             cancelTimer();
             die(false);
         } else if (step == Step.RUNNING) {
-            cancelTimer();
-            isShutdownDelayed = true;
-            timer = parts.loop().after(skipsShutdownDelay ? 0 : settings.shutdownDelayMs(), this::signalStop);
+            signalStopAfterDelay();
         }
+    }
+
+    private void signalStopAfterDelay() {
+        if (step != Step.RUNNING || isShutdownDelayed) {
+            return; // The signal follows the start, or the delay that has begun.
+        }
+        if (skipsShutdownDelay || settings.shutdownDelayMs() == 0) {
+            signalStop();
+            return;
+        }
+        cancelTimer();
+        isShutdownDelayed = true;
+        timer = parts.loop().after(settings.shutdownDelayMs(), this::signalStop);
+        changed.run();
     }
 
     /** Ends the delay before the signal that stops the task, or omits it if it has not begun. */
@@ -447,7 +471,7 @@ final class TaskRunner {
             isRewinding = true;
             if (!isRestarting) {
                 isRestarting = true;
-                signalStop();
+                signalStopAfterDelay();
             }
         }
     }
@@ -467,7 +491,7 @@ final class TaskRunner {
         if (step == Step.RUNNING && !isStopping && !isRestarting) {
             history.add("Restart Signaled", message);
             isRestarting = true;
-            signalStop();
+            signalStopAfterDelay();
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /** A client with real processes, whose clock moves only by hand. Closing it kills what it runs. */
@@ -27,6 +28,9 @@ final class ClientFixture implements AutoCloseable {
 
     final ReportLog reports = new ReportLog();
     final ManualClock clock = new ManualClock(TimeUnit.DAYS.toNanos(20_000));
+    /** How far the wall clock was set from the monotonic one. */
+    final AtomicLong wallOffsetMs = new AtomicLong();
+
     private final ClientConfig config;
     private final Map<AllocationId, AssignedAllocation> assigned = new ConcurrentHashMap<>();
     private ClientRuntime client;
@@ -46,7 +50,7 @@ final class ClientFixture implements AutoCloseable {
                 .withDriver("docker", Map.of("socket", engine.isEmpty() ? "/no/engine" : engine))
                 .withDriver("raw_exec", Map.of("enabled", "true"))
                 .withVolumes(volumes)
-                .withClocks(clock, clock);
+                .withClocks(clock, () -> clock.time() + wallOffsetMs.get());
         client = ClientRuntime.open(config, NODE, reports);
     }
 
@@ -126,6 +130,11 @@ final class ClientFixture implements AutoCloseable {
     void run(AssignedAllocation allocation) {
         assigned.put(allocation.id(), allocation);
         client.run(allocation);
+    }
+
+    /** A server says that it still wants the allocation. */
+    void confirm(AllocationId id) {
+        client.run(assigned.get(id));
     }
 
     void forget(AllocationId id) {

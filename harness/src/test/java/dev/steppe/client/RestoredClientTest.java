@@ -3,6 +3,7 @@ package dev.steppe.client;
 import static dev.steppe.client.ClientFixture.job;
 import static dev.steppe.client.ClientFixture.script;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -182,6 +184,98 @@ final class RestoredClientTest {
             assertEquals("the client's record of it is damaged, so it was stopped", lost.description());
             try (Stream<Path> left = Files.list(directory.resolve("drivers/raw_exec"))) {
                 assertTrue(left.noneMatch(file -> file.toString().endsWith(".claim")), "a task still runs");
+            }
+            fixture.confirm(id);
+            assertEquals(
+                    Set.of(),
+                    fixture.client().allocations().toCompletableFuture().get());
+        }
+    }
+
+    /** A process that a file of the first run of the task {@code main} names. */
+    private ProcessHandle process(AllocationId id, String kind) throws IOException {
+        String identity = Files.readString(directory.resolve("drivers/raw_exec/" + id + ".main.1." + kind));
+        return ProcessHandle.of(Long.parseLong(identity.split(" ", 3)[1])).orElseThrow();
+    }
+
+    private static void awaitEnd(ProcessHandle process) {
+        // An ended process that nobody has reaped has no command any more.
+        Eventually.holds(process + " has ended", () -> process.info().command().isEmpty());
+    }
+
+    private static AllocationId runWithoutRestarts(ClientFixture fixture) throws Exception {
+        String policy = ", 'RestartPolicy': {'Attempts': 0, 'Mode': 'fail'}";
+        AllocationId id = fixture.run(job("service", script("main", SCRIPT, policy)), "web", Held.NONE);
+        fixture.await(id, ClientStatus.RUNNING);
+        fixture.awaitOutput(id, "main", "run\n");
+        return id;
+    }
+
+    private static void assertStartsWhenConfirmed(ClientFixture fixture, AllocationId id) throws Exception {
+        fixture.await(id, update -> update.tasks().get("main").restarts() == 1);
+        fixture.advanceMs(600_000);
+        Path second = fixture.directory(id).resolve("../../drivers/raw_exec/" + id + ".main.2.claim");
+        fixture.restart(() -> assertFalse(Files.exists(second), "it was started without a server"));
+        fixture.confirm(id);
+        fixture.advanceUntil(15_000, () -> fixture.output(id, "main"), "run\nrun\n"::equals);
+    }
+
+    @Test
+    void aTaskThatVanishedWaitsForAServerAndLosesNoAttempt() throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = runWithoutRestarts(fixture);
+            List<ProcessHandle> processes = List.of(process(id, "claim"), process(id, "pid"));
+            fixture.restart(() -> processes.forEach(process -> {
+                process.destroyForcibly();
+                awaitEnd(process);
+            }));
+            assertStartsWhenConfirmed(fixture, id);
+        }
+    }
+
+    @Test
+    void aTaskThatAShutdownEndedWaitsForAServerAndLosesNoAttempt() throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = runWithoutRestarts(fixture);
+            ProcessHandle shim = process(id, "claim");
+            ProcessHandle task = process(id, "pid");
+            fixture.restart(() -> {
+                task.destroy();
+                awaitEnd(shim);
+                recordAnotherBoot();
+            });
+            assertStartsWhenConfirmed(fixture, id);
+        }
+    }
+
+    private void recordAnotherBoot() {
+        try {
+            AllocationStore store = new AllocationStore(directory.resolve("state"));
+            AllocationStore.Stored stored = store.load().get(0);
+            AllocationProgress was = stored.progress();
+            store.save(stored.assignment(), new AllocationProgress(false, "", was.health(), 0, was.tasks(), "earlier"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void withoutAnyProgressALaterRunIsTakenOver() throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = runWithoutRestarts(fixture);
+            fixture.client().restart(id, "").toCompletableFuture().get();
+            fixture.awaitOutput(id, "main", "run\nrun\n");
+            fixture.restart(() -> {
+                tear(directory, "progress-0");
+                tear(directory, "progress-1");
+            });
+            fixture.await(id, ClientStatus.RUNNING);
+            try (Stream<Path> files = Files.list(directory.resolve("drivers/raw_exec"))) {
+                assertEquals(
+                        List.of(id + ".main.2.claim"),
+                        files.map(file -> file.getFileName().toString())
+                                .filter(name -> name.endsWith(".claim"))
+                                .toList());
             }
         }
     }

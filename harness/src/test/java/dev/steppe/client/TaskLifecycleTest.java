@@ -7,14 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.TaskState.Phase;
+import dev.steppe.client.driver.ExecCommand;
+import dev.steppe.client.driver.ExecSession;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.waiting.Eventually;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,6 +144,89 @@ final class TaskLifecycleTest {
             assertEquals(
                     List.of("Received", "Task Setup", "Started", "Killing", "Terminated", "Killed"),
                     events(killed, "main"));
+        }
+    }
+
+    @Test
+    void theStopSignalGoesToTheMainProcessOnly() throws Exception {
+        String worker = "(echo ready; until [ -e asked ]; do sleep 0.02; done; echo finished) & ";
+        String master = "trap 'touch asked' TERM; " + worker + "wait; wait";
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job("service", script("main", master, "")), "web", Held.NONE);
+            fixture.awaitOutput(id, "main", "ready\n");
+            fixture.client().stop(id, "");
+            fixture.await(id, ClientStatus.COMPLETE);
+            assertEquals("ready\nfinished\n", fixture.output(id, "main"));
+        }
+    }
+
+    @Test
+    void poststopTasksRunAlsoIfNoMainTaskDid() throws Exception {
+        String failing = ", 'Lifecycle': {'Hook': 'prestart'}, 'RestartPolicy': {'Attempts': 0, 'Mode': 'fail'}";
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(
+                    job(
+                            "batch",
+                            script("before", "exit 1", failing),
+                            script("main", "echo run", ""),
+                            script("last", "echo cleaned", ", 'Lifecycle': {'Hook': 'poststop'}")),
+                    "web",
+                    Held.NONE);
+            fixture.await(id, ClientStatus.FAILED);
+            assertEquals("", fixture.output(id, "main"));
+            assertEquals("cleaned\n", fixture.output(id, "last"));
+        }
+    }
+
+    @Test
+    void theShutdownDelayPrecedesARestart() throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(
+                    job("service", script("main", "echo run; " + FOREVER, ", 'ShutdownDelay': '8s'")),
+                    "web",
+                    Held.NONE);
+            fixture.await(id, ClientStatus.RUNNING);
+            fixture.awaitOutput(id, "main", "run\n");
+            fixture.client().restart(id, "").toCompletableFuture().get();
+            AllocationUpdate delayed =
+                    fixture.await(id, update -> events(update, "main").contains("Restart Signaled"));
+            assertEquals(List.of("Received", "Task Setup", "Started", "Restart Signaled"), events(delayed, "main"));
+            fixture.advanceMs(8_000);
+            fixture.awaitOutput(id, "main", "run\nrun\n");
+        }
+    }
+
+    @Test
+    void aCommandThatIsGivenUpLeavesNoProcess() throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job("service", script("main", FOREVER, "")), "web", Held.NONE);
+            fixture.await(id, ClientStatus.RUNNING);
+            CompletableFuture<String> pid = new CompletableFuture<>();
+            String script = "pid=$(sleep 600 > /dev/null & echo $!); echo $pid; sleep 600";
+            ExecSession session = fixture.client()
+                    .exec(
+                            id,
+                            "main",
+                            new ExecCommand(List.of("sh", "-c", script), false),
+                            (isError, bytes) -> pid.complete(new String(bytes, StandardCharsets.UTF_8).strip()))
+                    .toCompletableFuture()
+                    .get();
+            ProcessHandle orphan = ProcessHandle.of(Long.parseLong(pid.get())).orElseThrow();
+            session.kill();
+            Eventually.holds(
+                    "the orphan has ended", () -> orphan.info().command().isEmpty());
+        }
+    }
+
+    @Test
+    void settingTheClockForgivesNoRestart() throws Exception {
+        String policy = ", 'RestartPolicy': {'Attempts': 1, 'Interval': '10m', 'Delay': '20s', 'Mode': 'fail'}";
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job("service", script("main", "exit 9", policy)), "web", Held.NONE);
+            fixture.await(id, update -> update.tasks().get("main").restarts() == 1);
+            fixture.wallOffsetMs.set(3_600_000);
+            fixture.advanceMs(20_000);
+            fixture.await(id, ClientStatus.FAILED);
         }
     }
 

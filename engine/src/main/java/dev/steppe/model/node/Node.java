@@ -35,6 +35,12 @@ public record Node(
      */
     public static final String CLIENT_ATTRIBUTE = "unique.client.number";
 
+    /**
+     * The attribute that tells the machine and directory of a client from others that have a copy of its node id. While
+     * a node has it, a registration with another value is refused, unless the node is down and keeps its name.
+     */
+    public static final String INSTANCE_ATTRIBUTE = "unique.client.instance";
+
     /** A node in the default pool without special equipment. */
     public Node(
             String id,

@@ -128,6 +128,10 @@ public enum RefusalCode {
     DRAIN_INVALID(Category.INVALID_NODE, "{violation}"),
     NODE_UNKNOWN(Category.NOT_FOUND, "node {node} does not exist; nothing was changed"),
     NODES_UNKNOWN(Category.NOT_FOUND, "node {node} and {others} more do not exist; nothing was changed"),
+    NODE_ID_IN_USE(
+            Category.WRONG_STATE,
+            "node {name} has the same id and another machine or data directory: delete the file client/node-id here to"
+                    + " join as a new node; a node that has moved is accepted under its name once it is down"),
     NODE_NOT_REGISTERED(Category.NOT_FOUND, "node {node} is not registered; register it again"),
     NODES_NOT_REGISTERED(Category.NOT_FOUND, "node {node} and {others} more are not registered; register them again"),
     SPEC_NOT_FOUND(

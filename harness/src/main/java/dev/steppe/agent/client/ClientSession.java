@@ -78,7 +78,11 @@ public final class ClientSession implements Agent, ClientListener {
 
     private long seenIndex;
     private boolean isEverythingWanted;
-    /** Another leader has answered, whose state may have been restored from a backup. */
+    /** When the latest heartbeat was sent. */
+    private long beatMs;
+    /** From then on, the servers may have missed this machine. */
+    private long leaseEndMs = Long.MAX_VALUE;
+    /** A connection was lost, or another leader has answered, whose state may have been restored from a backup. */
     private boolean isComparisonWanted;
     /** An answer was older than an earlier one; registering again tells why. */
     private boolean isLogInDoubt;
@@ -94,6 +98,10 @@ public final class ClientSession implements Agent, ClientListener {
             boolean begins = !isOpen && nowMs >= dueMs;
             isOpen |= begins;
             return begins;
+        }
+
+        void makeDue() {
+            dueMs = Long.MIN_VALUE;
         }
 
         void end(long newDueMs) {
@@ -201,6 +209,9 @@ public final class ClientSession implements Agent, ClientListener {
         if ((isLogInDoubt || client.nodeChangeCount() != announcedChangeCount) && registration.begin(nowMs)) {
             workCount += register(client);
         }
+        if (nowMs - beatMs >= client.contactIntervalMs()) {
+            heartbeat.makeDue();
+        }
         if (heartbeat.begin(nowMs)) {
             workCount += beat(client);
         }
@@ -250,16 +261,31 @@ public final class ClientSession implements Agent, ClientListener {
     private int beat(ClientRuntime client) {
         List<String> nodeIds = List.of(client.node().id());
         long sentMs = nowMs();
+        beatMs = sentMs;
         servers.ask(requestId -> new GatewayMessage.Renew(requestId, nodeIds), answer -> {
             long dueMs = sentMs + RETRY_MS;
             if (answer instanceof GatewayMessage.Renewed renewed) {
                 client.contacted();
                 isRegistered = renewed.unregisteredIds().isEmpty();
                 dueMs = Math.max(dueMs, sentMs + renewed.ttlMs() / 2);
+                if (nowMs() > leaseEndMs) {
+                    reportAgain();
+                }
+                leaseEndMs = renewed.ttlMs() == 0 ? Long.MAX_VALUE : dueMs + renewed.ttlMs() / 2;
             }
             heartbeat.end(dueMs);
         });
         return 1;
+    }
+
+    /** Servers that have missed this machine count its allocations as unknown until it reports on them. */
+    private void reportAgain() {
+        runs.forEach((id, run) -> {
+            if (run.reported != null && !run.hasEnded) {
+                changes.putIfAbsent(id, run.reported);
+            }
+        });
+        isComparisonWanted |= !runs.isEmpty();
     }
 
     private int watch(ClientRuntime client) {
@@ -275,6 +301,8 @@ public final class ClientSession implements Agent, ClientListener {
             } else {
                 // An older answer is of a server that has lost the leadership without knowing it, or of a shorter log.
                 isLogInDoubt |= answer instanceof Assigned;
+                // The clock of a machine that was suspended shows no gap, but its connections have ended.
+                isComparisonWanted |= answer instanceof GatewayMessage.Unknown && !runs.isEmpty();
                 isNew = false;
                 isEverythingWanted |= sinceIndex == 0;
             }
@@ -393,7 +421,8 @@ public final class ClientSession implements Agent, ClientListener {
                 // Sent before the deployment was known, as after a restart, it was without the health.
                 changes.putIfAbsent(assignment.id(), reported);
             }
-            if (!run.isStopping) {
+            if (!run.isStopping && !run.hasEnded) {
+                client.contacted();
                 client.run(new AssignedAllocation(
                         assignment.id(),
                         assignment.slot(),

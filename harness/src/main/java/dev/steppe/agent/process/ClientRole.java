@@ -51,11 +51,13 @@ final class ClientRole implements AutoCloseable {
         TcpLoops loops = new TcpLoops("client", world.clock(), world.entropy().get(), world.haltSwitch());
         try {
             String nodeId = ClientIdentity.in(directory);
+            long instance = ClientIdentity.instance(directory);
             PeerIdentity self = new PeerIdentity(
                     ServerRole.FEDERATION_ID,
                     config.region(),
                     PeerRole.CLIENT,
                     memberId(nodeId, credentials),
+                    instance, // A clone is no later incarnation: it must not end the links of the original.
                     world.wallClock().time());
             TcpConfig secured = TcpConfig.defaults("forward");
             TcpTransport transport = new TcpTransport(
@@ -77,7 +79,7 @@ final class ClientRole implements AutoCloseable {
                             own.reserved(),
                             world.clock(),
                             world.wallClock()),
-                    declared(nodeId, credentials, config, own),
+                    declared(nodeId, instance, credentials, config, own),
                     session);
             AgentHost host = AgentHost.start(
                     "client", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), List.of(servers, session));
@@ -104,10 +106,15 @@ final class ClientRole implements AutoCloseable {
     }
 
     private static Node declared(
-            String nodeId, @Nullable TlsCredentials credentials, AgentConfig config, AgentConfig.Client own) {
+            String nodeId,
+            long instance,
+            @Nullable TlsCredentials credentials,
+            AgentConfig config,
+            AgentConfig.Client own) {
         HostAddress http = config.advertisedHttp();
         TreeMap<String, String> attributes = new TreeMap<>();
         attributes.put(NodeClient.ADDRESS_ATTRIBUTE, http.toString());
+        attributes.put(Node.INSTANCE_ATTRIBUTE, Long.toHexString(instance));
         if (credentials != null) {
             attributes.put(Node.CLIENT_ATTRIBUTE, Long.toString(memberId(nodeId, credentials)));
         }

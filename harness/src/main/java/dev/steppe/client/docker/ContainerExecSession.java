@@ -8,6 +8,9 @@ import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
@@ -52,7 +55,29 @@ final class ContainerExecSession implements ExecSession {
             }
             exit.complete(exitCode());
         } catch (IOException | RuntimeException e) {
+            killProcesses();
             exit.completeExceptionally(e);
+        }
+    }
+
+    /** The API cannot end a command, but names its process, which a client with the right to do so kills. */
+    private void killProcesses() {
+        try {
+            JsonNode state = engine.ask(EngineClient.Request.get("/exec/" + id + "/json"), ANSWER_MAX_MS);
+            long pid = state.path("Pid").asLong();
+            String container = state.path("ContainerID").asText();
+            // In another pid namespace than the engine's, the number means another process.
+            if (state.path("Running").asBoolean()
+                    && !container.isEmpty()
+                    && Files.readString(Path.of("/proc/" + pid + "/cgroup")).contains(container)) {
+                ProcessHandle.of(pid).ifPresent(process -> {
+                    List<ProcessHandle> descendants = process.descendants().toList();
+                    process.destroyForcibly();
+                    descendants.forEach(ProcessHandle::destroyForcibly);
+                });
+            }
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "a command in a container may still run", e);
         }
     }
 
@@ -112,7 +137,7 @@ final class ContainerExecSession implements ExecSession {
         }
     }
 
-    /** Ends the connection. The API cannot end the command itself, which most notice at their next output. */
+    /** Ends the connection, upon which the delivering thread kills the command. */
     @Override
     public void kill() {
         try {

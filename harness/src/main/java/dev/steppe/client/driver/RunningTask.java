@@ -14,12 +14,12 @@ public interface RunningTask {
     void signal(String signal) throws DriverFault;
 
     /**
-     * Tells the whole task to end, by {@code signal}. The client calls {@link #kill} if it does not end in time. Does
-     * nothing if the task has ended.
+     * Tells the task to end, by {@code signal} to its main process. The client calls {@link #kill} if it does not end
+     * in time. Does nothing if the task has ended.
      */
     void stop(String signal) throws DriverFault;
 
-    /** Ends the task at once. Does nothing if the task has ended. */
+    /** Ends all processes of the task at once. Does nothing if the task has ended. */
     void kill() throws DriverFault;
 
     /** What the task uses now; zeros if it has ended. */

@@ -118,7 +118,10 @@ final class ProcessExecSession implements ExecSession {
 
     @Override
     public void kill() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        // The number of a command that has ended may belong to another process by now.
+        if (!exit.isDone()) {
+            ProcessTree.kill(process.toHandle());
+        }
         process.destroyForcibly();
     }
 }

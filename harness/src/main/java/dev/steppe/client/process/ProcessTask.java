@@ -42,7 +42,7 @@ final class ProcessTask implements RunningTask {
 
     @Override
     public void stop(String signal) throws DriverFault {
-        send(SignalName.bare(signal), "-");
+        signal(signal);
     }
 
     @Override

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Starts tasks, and commands beside them, by the script {@code task-shim.sh}. Any thread. */
 final class TaskShim {
-    private static final String SCRIPT = "task-shim.sh";
+    static final String SCRIPT = "task-shim.sh";
     private static final String VOLUMES_SCRIPT = "task-volumes.sh";
     private static final long START_MAX_S = 30;
     private static final int LAST_LINE_BYTES = 1_024;
@@ -135,10 +135,10 @@ final class TaskShim {
         return lines[lines.length - 1];
     }
 
-    /** Runs another command with the environment, user and groups of a run. */
+    /** Runs another command with the environment, user and groups of a run, in a session of its own. */
     ExecSession exec(RunFiles files, List<Path> inGroups, ExecCommand command, ExecOutput output) throws DriverFault {
         try {
-            List<String> line = new ArrayList<>(List.of("/bin/sh", "-c", EXEC, "exec", files.user()));
+            List<String> line = new ArrayList<>(List.of("setsid", "/bin/sh", "-c", EXEC, "exec", files.user()));
             Optional<ProcessIdentity> process = Files.exists(files.volumes()) ? files.process() : Optional.empty();
             line.addAll(List.of(
                     groupList(inGroups),

@@ -1,0 +1,57 @@
+package dev.steppe.client;
+
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back the starts of an interrupted allocation until a server has confirmed it: it may have been stopped or
+ * replaced while the machine was off. Owned by the client's thread.
+ */
+final class StartGate {
+    private static final String UNKNOWN_BOOT = "";
+
+    private final String earlierBootId;
+    private final BooleanSupplier isResuming;
+    private boolean isInterrupted;
+    private boolean isConfirmed;
+
+    /**
+     * The gate of one allocation.
+     *
+     * @param earlier what an earlier client did; null if nothing, or if its record is lost
+     * @param isResuming whether a task is still looked for; tasks start in their order once all have been found
+     */
+    StartGate(@Nullable AllocationProgress earlier, BooleanSupplier isResuming) {
+        String bootId = earlier == null ? null : earlier.bootId();
+        earlierBootId = bootId == null || bootId.equals(UNKNOWN_BOOT) ? BootId.CURRENT : bootId;
+        this.isResuming = isResuming;
+        isInterrupted = earlier == null || UNKNOWN_BOOT.equals(bootId) || isRebooted();
+    }
+
+    /** Whether the machine has booted since an earlier client ran the allocation. */
+    boolean isRebooted() {
+        return !earlierBootId.equals(BootId.CURRENT);
+    }
+
+    /** The boot to record. It is not the current one while starts are held back, so that the next client waits too. */
+    String bootId() {
+        if (isConfirmed || !isInterrupted) {
+            return BootId.CURRENT;
+        }
+        return isRebooted() ? earlierBootId : UNKNOWN_BOOT;
+    }
+
+    /** A task has vanished while no client watched it. */
+    void interrupt() {
+        isInterrupted = true;
+    }
+
+    /** A server wants the allocation here. */
+    void confirm() {
+        isConfirmed = true;
+    }
+
+    boolean isOpen() {
+        return !isInterrupted || (isConfirmed && !isResuming.getAsBoolean());
+    }
+}
