@@ -286,10 +286,13 @@ final class AllocationRunner {
     }
 
     private boolean isEnding() {
-        boolean isLeaderDead = any(task -> task.life().leader() && task.isDead());
         boolean isWorkDone =
                 all(task -> task.life().phase() == Phase.POSTSTOP || task.life().sidecar() || task.isDead());
-        return isStopping || hasFailed() || isLeaderDead || isWorkDone;
+        return isStopping || hasFailed() || isLeaderDead() || isWorkDone;
+    }
+
+    private boolean isLeaderDead() {
+        return any(task -> task.life().leader() && task.isDead());
     }
 
     private boolean hasFailed() {
@@ -350,7 +353,7 @@ final class AllocationRunner {
                 task -> !task.life().sidecar() && task.life().phase() != Phase.POSTSTOP,
                 task -> task.life().phase() != Phase.POSTSTOP);
         for (Predicate<TaskRunner> group : order) {
-            tasks.values().stream().filter(group).forEach(TaskRunner::stop);
+            tasks.values().stream().filter(group).forEach(this::stopTask);
             if (!all(task -> !group.test(task) || task.isDead())) {
                 return;
             }
@@ -360,6 +363,23 @@ final class AllocationRunner {
         tasks.values().stream()
                 .filter(task -> task.life().phase() == Phase.POSTSTOP)
                 .forEach(hasBegun ? TaskRunner::start : TaskRunner::stop);
+    }
+
+    /** Stops {@code task}, and records it among its events if another task is the cause. */
+    private void stopTask(TaskRunner task) {
+        if (!isStopping && !task.isEnding()) {
+            Optional<TaskRunner> failed = tasks.values().stream()
+                    .filter(other -> other.history().hasFailed())
+                    .findFirst();
+            if (failed.isPresent()) {
+                task.record(
+                        "Sibling Task Failed",
+                        "Task's sibling \"" + failed.get().name() + "\" failed");
+            } else if (isLeaderDead()) {
+                task.record("Leader Task Dead", "Leader Task in Group dead");
+            }
+        }
+        task.stop();
     }
 
     private void watchHealth() {

@@ -154,6 +154,11 @@ final class TaskRunner {
         return step == Step.RUNNING && !isStopping && !isRestarting;
     }
 
+    /** Whether the task is being stopped for good, or is dead. */
+    boolean isEnding() {
+        return isStopping || step == Step.DEAD;
+    }
+
     boolean isRewinding() {
         return isRewinding;
     }
@@ -422,7 +427,7 @@ final class TaskRunner {
      * Stops the task for good: its signal first, and a kill after its time-out. A task that never ran is dead at once.
      */
     void stop() {
-        if (isStopping || step == Step.DEAD) {
+        if (isEnding()) {
             return;
         }
         isStopping = true;

@@ -89,6 +89,7 @@ final class TaskLifecycleTest {
                     Held.NONE);
             AllocationUpdate ended = fixture.await(id, ClientStatus.COMPLETE);
             assertTrue(ended.tasks().values().stream().noneMatch(TaskState::failed), ended.toString());
+            assertEquals("Leader Task in Group dead", message(ended, "other", "Leader Task Dead"));
         }
     }
 
@@ -109,6 +110,7 @@ final class TaskLifecycleTest {
             assertEquals("Restarts within 600s are used up: 1", message(failed, "main", "Not Restarting"));
             assertTrue(failed.tasks().get("main").failed());
             assertFalse(failed.tasks().get("other").failed(), "it was stopped because the other one failed");
+            assertEquals("Task's sibling \"main\" failed", message(failed, "other", "Sibling Task Failed"));
             assertEquals("run\nrun\n", fixture.output(id, "main"));
         }
     }
