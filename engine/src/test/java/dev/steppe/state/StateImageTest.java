@@ -48,6 +48,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Uses a small state in which every member of every row has a value of its own. */
@@ -205,6 +206,21 @@ final class StateImageTest {
             assertRefused(without);
             assertRefused(twice);
         }
+    }
+
+    /** Released builds wrote this byte before their archive. */
+    @Test
+    void readsTheSectionThatFollowsTheByte15() throws OperatingFault {
+        byte[] image = ImageBytes.of(new StateImage(everything(1)));
+        byte[] bytes = Arrays.copyOf(image, image.length + 2);
+        bytes[image.length] = 15;
+        bytes[image.length + 1] = 42;
+        StateImageReader reader = new StateImageReader(ImageBytes.source(bytes, 50));
+        reader.read();
+
+        UnsafeBuffer section = new UnsafeBuffer(new byte[8]);
+        assertEquals(1, reader.history().read(section, 0, 8));
+        assertEquals(42, section.getByte(0));
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.steppe.agent.http.HttpServer.Upload;
 import dev.steppe.agent.http.MemoryBudget.Lease;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -136,11 +137,11 @@ final class VertxExchange implements Exchange, Stream {
 
     /** Drops what is unsent; {@code HttpConnection.close} would wait for the client to read it. */
     private void disconnect() {
-        var unused = ((ConnectionBase) request.connection())
-                .channel()
-                .pipeline()
-                .firstContext()
-                .close();
+        ChannelHandlerContext first =
+                ((ConnectionBase) request.connection()).channel().pipeline().firstContext();
+        if (first != null) { // A connection that has closed has no handlers any more.
+            var unused = first.close();
+        }
     }
 
     private void respond(Answer answer) {
