@@ -260,6 +260,30 @@ final class RestoredClientTest {
     }
 
     @Test
+    void aTaskWhoseDriverFilesAreEmptyIsKilledAndStartedOnce() throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = runWithoutRestarts(fixture);
+            ProcessHandle task = process(id, "pid");
+            fixture.restart(() -> List.of("claim", "pid")
+                    .forEach(kind -> write(directory.resolve("drivers/raw_exec/" + id + ".main.1." + kind), "")));
+            awaitEnd(task);
+            assertStartsWhenConfirmed(fixture, id);
+        }
+    }
+
+    @Test
+    void theTasksOfAWipedDirectoryAreKilled() throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = runWithoutRestarts(fixture);
+            ProcessHandle task = process(id, "pid");
+            fixture.restart(() -> List.of("state", "drivers", "allocations")
+                    .forEach(name -> FileTree.delete(directory.resolve(name))));
+            fixture.forget(id);
+            awaitEnd(task);
+        }
+    }
+
+    @Test
     void withoutAnyProgressALaterRunIsTakenOver() throws Exception {
         try (ClientFixture fixture = new ClientFixture(directory)) {
             AllocationId id = runWithoutRestarts(fixture);

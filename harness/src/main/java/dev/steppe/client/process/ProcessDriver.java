@@ -49,6 +49,7 @@ abstract class ProcessDriver implements DriverValidator {
         context = given;
         String owner = Integer.toHexString(given.directory().toAbsolutePath().hashCode());
         groups = ControlGroups.under(CONTROL_GROUPS, name() + "-" + owner);
+        StrayRuns.remove(given.directory(), groups());
     }
 
     final DriverContext context() {

@@ -1,6 +1,7 @@
 package dev.steppe.client.process;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -85,6 +86,22 @@ record RunFiles(Path directory, String runId) {
     /** The exit code; empty while it runs. */
     Optional<Integer> exitCode() throws IOException {
         return read(EXIT, Integer::parseInt);
+    }
+
+    /** Whether they are so damaged that the end of the run will never be known. */
+    boolean isBeyondUse() throws IOException {
+        boolean isShimAlive = false;
+        try {
+            isShimAlive = shim().filter(ProcessIdentity::isAlive).isPresent();
+            process();
+            exitCode();
+            return false;
+        } catch (IOException e) {
+            if (e.getCause() instanceof IllegalArgumentException || e instanceof CharacterCodingException) {
+                return !isShimAlive;
+            }
+            throw e;
+        }
     }
 
     /** Deletes all of them; the claim last, since it stands for the others. */
