@@ -42,11 +42,14 @@ final class HealthProbe {
     /**
      * Asks.
      *
+     * @param scope the task whose variables stand for the targets in the check
      * @param address of the port; null if the check has none
      * @param task in which a script runs; null if it does not run
      */
-    static Answer ask(Check check, @Nullable InetSocketAddress address, @Nullable RunningTask task) {
+    static Answer ask(
+            Check written, TaskRunner scope, @Nullable InetSocketAddress address, @Nullable RunningTask task) {
         try {
+            Check check = scope.setup().replaced(written);
             if (check.kind().equals("script")) {
                 return task == null
                         ? Answer.failed("the task does not run")

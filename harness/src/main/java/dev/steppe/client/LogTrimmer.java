@@ -1,5 +1,7 @@
 package dev.steppe.client;
 
+import dev.steppe.client.files.EscapingPathException;
+import dev.steppe.client.files.LogFiles;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -101,6 +103,7 @@ final class LogTrimmer {
             file.toString()
         };
         try {
+            LogFiles.open(file).close(); // fallocate follows links.
             Process process = new ProcessBuilder(command)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -108,6 +111,8 @@ final class LogTrimmer {
             if (!process.waitFor(FALLOCATE_MAX_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 LOG.log(Level.WARNING, "{0} grows without limit: its file system cannot free a part of a file", file);
             }
+        } catch (EscapingPathException e) {
+            LOG.log(Level.WARNING, "{0} is not trimmed: its task has replaced it by a link", file);
         } catch (IOException e) {
             LOG.log(Level.WARNING, file + " grows without limit: install util-linux for the program fallocate", e);
         } catch (InterruptedException e) {

@@ -105,9 +105,10 @@ final class ServiceChecks {
         }
         TaskRunner runner = tasks.get(watched.task);
         RunningTask task = runner == null ? null : runner.running().orElse(null);
+        TaskRunner scope = runner == null ? tasks.values().iterator().next() : runner;
         InetSocketAddress address = address(watched);
         parts.checkers().execute(() -> {
-            HealthProbe.Answer answer = HealthProbe.ask(watched.check, address, task);
+            HealthProbe.Answer answer = HealthProbe.ask(watched.check, scope, address, task);
             parts.loop().execute(() -> answered(watched, answer));
         });
     }

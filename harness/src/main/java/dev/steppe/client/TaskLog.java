@@ -1,16 +1,13 @@
 package dev.steppe.client;
 
-import dev.steppe.client.files.RegularFiles;
+import dev.steppe.client.files.LogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.Set;
 
 /**
  * What a task has written to one of its outputs. Every byte keeps its position for ever; the oldest are gone once the
@@ -48,9 +45,7 @@ public record TaskLog(Path file, long maxBytes) {
 
     /** At most {@code maxCount} bytes from {@code offset} on; none at the end. */
     public byte[] read(long offset, int maxCount) throws IOException {
-        RegularFiles.refuseSpecial(file);
-        try (SeekableByteChannel channel =
-                Files.newByteChannel(file, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))) {
+        try (SeekableByteChannel channel = LogFiles.open(file)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Math.min(maxCount, channel.size() - offset)));
             channel.position(Math.min(offset, channel.size()));
             while (bytes.hasRemaining() && channel.read(bytes) >= 0) {

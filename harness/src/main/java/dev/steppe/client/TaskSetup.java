@@ -3,6 +3,8 @@ package dev.steppe.client;
 import dev.steppe.agent.json.DispatchedPayload;
 import dev.steppe.agent.json.GroupSettings;
 import dev.steppe.agent.json.GroupSettings.Artifact;
+import dev.steppe.agent.json.GroupSettings.Check;
+import dev.steppe.agent.json.GroupSettings.Request;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.artifact.ArtifactFault;
@@ -23,6 +25,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +154,10 @@ final class TaskSetup {
     List<WrittenTemplate> writeAgain(Map<String, Map<String, String>> items, List<WrittenTemplate> before)
             throws IOException, DriverFault {
         itemsByPath = items;
+        if (!driver.hasOwnFiles()) {
+            // Earlier releases kept the task's directory for the client; new files would then be the client's too.
+            driver.prepareDirectories(launch("prepare", Map.of()));
+        }
         try (TaskFiles files = files()) {
             return templates(files).write(settings.templates(), before);
         } catch (EscapingPathException e) {
@@ -160,6 +168,37 @@ final class TaskSetup {
     /** Texts of the job with the values of their targets, as the task sees them. */
     List<String> replaced(List<String> texts) throws DriverFault {
         return texts.stream().map(variables(true)::replaced).toList();
+    }
+
+    /** A check with the values of the targets in its request and its command. */
+    Check replaced(Check check) throws DriverFault {
+        TaskVariables variables = variables(true);
+        Request written = check.request();
+        SortedMap<String, List<String>> headers = new TreeMap<>();
+        written.headers()
+                .forEach((name, values) -> headers.put(
+                        variables.replaced(name),
+                        values.stream().map(variables::replaced).toList()));
+        Request request = new Request(
+                written.protocol(),
+                written.method(),
+                variables.replaced(written.path()),
+                headers,
+                variables.replaced(written.body()),
+                written.isTrusting());
+        return new Check(
+                check.name(),
+                check.kind(),
+                check.portLabel(),
+                check.task(),
+                request,
+                check.command().stream().map(variables::replaced).toList(),
+                check.intervalMs(),
+                check.timeoutMs(),
+                check.passesNeeded(),
+                check.failuresNeeded(),
+                check.effect(),
+                check.restart());
     }
 
     /** The items of a variable that the task may read; null if it does not exist. May wait for the servers. */

@@ -92,7 +92,7 @@ final class HealthTest {
                       "PortLabel": "http",
                       "Checks": [
                         { "Name": "port", "Type": "tcp", "Interval": "5s" },
-                        { "Name": "page", "Type": "http", "Path": "/up", "Interval": "5s" },
+                        { "Name": "page", "Type": "http", "Path": "/up/${NOMAD_JOB_ID}", "Interval": "5s" },
                         { "Name": "file", "Type": "script", "Command": "test", "Args": ["-e", "up"], "Interval": "5s" }
                       ]
                     }],
@@ -113,7 +113,7 @@ final class HealthTest {
             assertEquals(
                     List.of(true, false, false),
                     first.checks().stream().map(CheckResult::passes).toList());
-            assertTrue(first.checks().get(1).output().endsWith("/up: 503"), first.toString());
+            assertTrue(first.checks().get(1).output().endsWith("/up/shop: 503"), first.toString());
 
             Files.createFile(fixture.directory(id).resolve("main/up"));
             status.set(200);

@@ -1,10 +1,17 @@
 package dev.steppe.client.docker;
 
+import dev.steppe.client.files.EscapingPathException;
+import dev.steppe.client.files.LogFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.DateTimeException;
@@ -18,6 +25,7 @@ import java.util.Arrays;
  * reader's thread.
  */
 final class ContainerOutput implements ResponseDecoder.Body {
+    private static final System.Logger LOG = System.getLogger(ContainerOutput.class.getName());
     private static final int POSITION_BYTES = 5 * Long.BYTES;
 
     private final Path stdout;
@@ -81,12 +89,12 @@ final class ContainerOutput implements ResponseDecoder.Body {
     }
 
     private static long length(Path file) throws IOException {
-        return Files.isRegularFile(file) ? Files.size(file) : 0;
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.size(file) : 0;
     }
 
     private static void cut(Path file, long lengthBytes) throws IOException {
         if (length(file) > lengthBytes) {
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            try (SeekableByteChannel channel = LogFiles.open(file, StandardOpenOption.WRITE)) {
                 channel.truncate(lengthBytes);
             }
         }
@@ -121,7 +129,12 @@ final class ContainerOutput implements ResponseDecoder.Body {
 
     private static void append(Path file, ByteArrayOutputStream bytes) throws IOException {
         if (bytes.size() > 0) {
-            Files.write(file, bytes.toByteArray(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            try (OutputStream out = Channels.newOutputStream(LogFiles.open(
+                    file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND))) {
+                bytes.writeTo(out);
+            } catch (EscapingPathException e) {
+                LOG.log(Level.DEBUG, "output is dropped: its container has replaced {0} by a link", file);
+            }
             bytes.reset();
         }
     }

@@ -9,14 +9,15 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -81,19 +82,30 @@ public final class ConfinedDirectory {
             }
         }
 
-        /** Opens a regular file for reading. */
-        public SeekableByteChannel openFile() throws IOException {
-            PosixFileAttributes attributes = attributes();
-            if (attributes.isDirectory()) {
-                throw new IOException(name + " is a directory");
+        /** Opens a regular file; for reading, unless the options say otherwise. */
+        public SeekableByteChannel openFile(OpenOption... options) throws IOException {
+            PosixFileAttributes attributes = attributesIfPresent();
+            if (attributes != null) {
+                if (attributes.isDirectory()) {
+                    throw new IOException(name + " is a directory");
+                }
+                refuseSpecial(attributes);
             }
-            RegularFiles.refuseSpecial(name.toString(), attributes);
-            return parent.newByteChannel(name, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
+            Set<OpenOption> all = new HashSet<>(List.of(options));
+            all.add(LinkOption.NOFOLLOW_LINKS);
+            return parent.newByteChannel(name, all);
+        }
+
+        /** Opening a named pipe blocks until somebody opens its other end, and Java cannot open without blocking. */
+        private void refuseSpecial(PosixFileAttributes attributes) throws IOException {
+            if (attributes.isOther()) {
+                throw new IOException(name + " is a named pipe, a socket or a device, not a regular file");
+            }
         }
 
         /** Opens a directory. */
         public SecureDirectoryStream<Path> openDirectory() throws IOException {
-            RegularFiles.refuseSpecial(name.toString(), attributes());
+            refuseSpecial(attributes());
             return parent.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS);
         }
 

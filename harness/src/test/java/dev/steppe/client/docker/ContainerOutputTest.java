@@ -51,6 +51,16 @@ final class ContainerOutputTest {
     }
 
     @Test
+    void writesThroughNoLinkThatTheContainerHasLeft() throws IOException {
+        Path logs = Files.createDirectory(directory.resolve("logs"));
+        Path outside = Files.writeString(directory.resolve("outside"), "untouched");
+        Files.createSymbolicLink(logs.resolve("out"), outside);
+        resumed(logs).accept(ByteBuffer.wrap(frames(0)));
+        assertEquals("untouched", Files.readString(outside));
+        assertEquals("bad\nlate\n", Files.readString(logs.resolve("err")));
+    }
+
+    @Test
     void aCopyGoesOnWhereItWasCutOff() throws IOException {
         int lengthBytes = frames(0).length;
         for (int cut = 0; cut <= lengthBytes; cut++) {
