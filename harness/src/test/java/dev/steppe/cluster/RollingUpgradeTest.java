@@ -8,30 +8,32 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Upgrades a region of three servers from the first release to this build, one by one and under load. The release is
- * taken from {@code -Dsteppe.release}, else from {@code shared/compat} beside the repository.
+ * Upgrades a region of three servers from each release to this build, one by one and under load. The releases are taken
+ * from {@code -Dsteppe.releases}, else from {@code shared/compat} beside the repository.
  */
 final class RollingUpgradeTest {
-    private static final Path RELEASE =
-            Path.of(System.getProperty("steppe.release", "../../shared/compat/e3bee49/steppe.jar"));
+    private static final Path RELEASES = Path.of(System.getProperty("steppe.releases", "../../shared/compat"));
 
     @TempDir
     private Path directory;
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"e3bee49, 0", "45d43702, 1"})
     @Tag("campaign")
-    void movesToTheNewestLevelOnceEveryServerIsNew() throws Exception {
-        assumeTrue(Files.exists(RELEASE), "no jar of the first release at " + RELEASE);
+    void movesToTheNewestLevelOnceEveryServerIsNew(String release, int level) throws Exception {
+        Path jar = RELEASES.resolve(release).resolve("steppe.jar");
+        assumeTrue(Files.exists(jar), "no jar of the release at " + jar);
         Path tests = Path.of(ServerProcess.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        String old = RELEASE.toAbsolutePath() + File.pathSeparator + tests;
+        String old = jar.toAbsolutePath() + File.pathSeparator + tests;
         String present = ServerChildren.ownClassPath();
         try (ServerChildren servers = new ServerChildren(directory, old)) {
             servers.awaitAcknowledged(21, "of three old servers");
@@ -39,7 +41,7 @@ final class RollingUpgradeTest {
             servers.awaitAcknowledged(21, "of one new and two old servers");
             servers.replace(2, present);
             servers.awaitAcknowledged(21, "of two new servers and an old one");
-            assertEquals("level 0", servers.ask(1, "level"));
+            assertEquals("level " + level, servers.ask(1, "level"));
             servers.replace(3, present);
             servers.await(
                     () -> servers.ask(3, "level").equals("level " + ApplyRule.NEWEST_LEVEL),
