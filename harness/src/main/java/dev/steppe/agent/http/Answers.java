@@ -64,8 +64,11 @@ final class Answers {
     }
 
     static Answer json(int status, JsonNode body, Query query, Map<String, String> headers) {
-        boolean isPretty = query.has("pretty") && !query.text("pretty").equals("0");
-        return new Answer(status, JSON, headers, Content.of(jsonBytes(body, isPretty)));
+        return new Answer(status, JSON, headers, Content.of(jsonBytes(body, isPretty(query))));
+    }
+
+    static boolean isPretty(Query query) {
+        return query.has("pretty") && !query.text("pretty").equals("0");
     }
 
     static byte[] jsonBytes(JsonNode body, boolean isPretty) {

@@ -1,7 +1,6 @@
 package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
@@ -107,13 +106,13 @@ final class DeploymentRoutes {
                 state,
                 () -> {
                     AllocationWriter writer = new AllocationWriter(state.rows());
-                    ArrayNode list = JsonNodeFactory.instance.arrayNode();
                     List<Allocation> rows =
                             deployment == null ? List.of() : state.view().allocationsOfJob(deployment.job());
-                    rows.stream()
-                            .filter(row -> row.origin().deploymentId() == id)
-                            .forEach(row -> list.add(writer.stub(row)));
-                    return list;
+                    return JsonList.of(
+                            rows.stream()
+                                    .filter(row -> row.origin().deploymentId() == id)
+                                    .map(writer::stub),
+                            call.query());
                 },
                 Table.ALLOCATIONS);
     }

@@ -173,10 +173,7 @@ final class EvaluationRoutes {
             return Found.of(state, JsonNodeFactory.instance::arrayNode, Table.ALLOCATIONS);
         }
         long index = rows.stream().mapToLong(writer::modifyIndex).max().orElse(1);
-        return Found.ofJob(evaluation.job(), index, () -> {
-            ArrayNode list = JsonNodeFactory.instance.arrayNode();
-            rows.forEach(row -> list.add(writer.stub(row)));
-            return list;
-        });
+        return Found.ofJob(
+                evaluation.job(), index, () -> JsonList.of(rows.stream().map(writer::stub), call.query()));
     }
 }

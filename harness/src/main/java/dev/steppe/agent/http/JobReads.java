@@ -209,9 +209,7 @@ final class JobReads {
         return Found.ofJob(call.job(), last(rows, index), () -> {
             List<T> newestFirst = new ArrayList<>(rows);
             Collections.reverse(newestFirst);
-            ArrayNode list = JsonNodeFactory.instance.arrayNode();
-            newestFirst.forEach(row -> list.add(write.apply(row)));
-            return list;
+            return JsonList.of(newestFirst.stream().map(write), call.query());
         });
     }
 

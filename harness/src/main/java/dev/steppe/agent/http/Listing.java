@@ -1,8 +1,6 @@
 package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -36,6 +34,11 @@ record Listing<T>(String schema, Function<T, String> place, Function<T, JsonNode
      * end of the page.
      */
     Found.Body write(Stream<T> rows, Query query) {
+        return write(rows, query, JsonList.MAX_BYTES);
+    }
+
+    /** A page ends early at {@code maxBytes}. A request without pages is refused then: it expects every row. */
+    Found.Body write(Stream<T> rows, Query query, long maxBytes) {
         String filter = query.text("filter");
         Predicate<JsonNode> wanted = Filter.of(filter, schema);
         long perPage =
@@ -43,18 +46,20 @@ record Listing<T>(String schema, Function<T, String> place, Function<T, JsonNode
         perPage = perPage == 0 ? Long.MAX_VALUE : perPage;
         String from = query.text("next_token");
         boolean isReversed = query.flag("reverse");
-        ArrayNode page = JsonNodeFactory.instance.arrayNode();
+        JsonList page = new JsonList(query, maxBytes);
         for (T one : (Iterable<T>) (isReversed ? reversed(rows) : rows)::iterator) {
             int order = from.isEmpty() ? 0 : place.apply(one).compareTo(from);
             boolean isBefore = isReversed ? order > 0 : order < 0;
             if (!isBefore && (filter.isBlank() || wanted.test(whole.apply(one)))) {
-                if (page.size() == perPage) {
-                    return new Found.Body(page, place.apply(one));
+                if (page.size() == perPage || !page.offer(row.apply(one))) {
+                    if (perPage == Long.MAX_VALUE) {
+                        throw page.tooLarge();
+                    }
+                    return new Found.Body(page.json(), place.apply(one));
                 }
-                page.add(row.apply(one));
             }
         }
-        return new Found.Body(page, "");
+        return new Found.Body(page.json(), "");
     }
 
     private static <T> Stream<T> reversed(Stream<T> rows) {

@@ -160,9 +160,7 @@ final class NodeRoutes {
         }
         return Found.ofNode(nodeId, index, () -> {
             AllocationWriter writer = new AllocationWriter(state.rows());
-            ArrayNode list = JsonNodeFactory.instance.arrayNode();
-            rows.forEach(row -> list.add(writer.allocation(row)));
-            return list;
+            return JsonList.of(rows.stream().map(writer::allocation), call.query());
         });
     }
 
