@@ -28,7 +28,8 @@ record ClusterChoice(RegionClusterIds ids, AgentConfig.Server own, ServerDirecto
         if (!directory.isOf(ids, stored.clusterId())) {
             throw new OperatingFault(directory.path() + " has the log of another region than " + ids.region()
                     + " (cluster 0x" + Long.toHexString(stored.clusterId())
-                    + "); nothing was changed, check region and data_dir");
+                    + "); nothing was changed: check region and data_dir, or take the log over with"
+                    + " steppe server restore --any-region");
         }
         for (Peer peer : peers.survey(own, SURVEY_MS)) {
             OperatingFault replaced = replacement(stored.clusterId(), peer);

@@ -143,6 +143,29 @@ final class RegionRestoreTest {
     }
 
     @Test
+    void takesOverALogWithAChosenClusterIdOnRequest() throws Exception {
+        Path backup = loseServer();
+        Path recovered = directory.resolve("new/server");
+        done(
+                "log",
+                "recover",
+                "--unsafe-new-cluster",
+                backup,
+                "--to",
+                recovered,
+                "--address",
+                address(1),
+                "--cluster",
+                77);
+        Files.copy(directory.resolve("lost/variables.key"), directory.resolve("new/variables.key"));
+
+        assertTrue(refusal("new", server(1, "", 1)).contains("steppe server restore --any-region"));
+        done("server", "restore", "--any-region", "--config", directory.resolve("new.hcl"));
+
+        awaitSecret(agents.start("new", server(1, "", 1)));
+    }
+
+    @Test
     void doesNotBeginAnEmptyRegionAfterAnInterruptedRestore() throws Exception {
         Path backup = loseServer();
         Files.createDirectory(directory.resolve("lost/server.restoring"));
