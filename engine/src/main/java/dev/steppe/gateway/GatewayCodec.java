@@ -137,6 +137,7 @@ public final class GatewayCodec {
     /** An int and an empty list. */
     private static final int PLACE_MIN_BYTES = 5;
 
+    private static final ValueCodec<List<AllocationId>> STOPPED_IDS = BasicCodecs.ALLOCATION_ID.rows();
     private static final ValueCodec<List<AllocationState>> STATES = ValueCodec.<AllocationState>of(
                     (state, out) -> {
                         BasicCodecs.ALLOCATION_ID.put(state.id(), out);
@@ -319,6 +320,7 @@ public final class GatewayCodec {
             marks(changed.changed());
         } else if (answer instanceof AllocationStates states) {
             STATES.put(states.states(), writer.u8(ALLOCATION_STATES).i64(states.requestId()));
+            STOPPED_IDS.put(states.stoppedIds(), writer);
             writer.flag(states.isRegionNew());
         } else if (answer instanceof Members members) {
             writer.u8(MEMBERS).i64(members.requestId());
@@ -488,7 +490,8 @@ public final class GatewayCodec {
             case VARIABLES -> new Variables(requestId, variables());
             case SHUTDOWN -> new Shutdown(requestId, reader.flag());
             case CHANGED_VARIABLES -> new ChangedVariables(requestId, marks());
-            case ALLOCATION_STATES -> new AllocationStates(requestId, STATES.take(reader), reader.flag());
+            case ALLOCATION_STATES ->
+                new AllocationStates(requestId, STATES.take(reader), STOPPED_IDS.take(reader), reader.flag());
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());
             case SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer));
             case ROLLOUT -> new Rollout(requestId, reader.text(), RolloutCodecs.REPORT.take(reader));

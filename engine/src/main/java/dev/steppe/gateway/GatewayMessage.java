@@ -498,8 +498,8 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * What the servers know of the live allocations of a node; answered {@link AllocationStates}. A client compares
-     * this with what it runs and has reported: servers that were restored from a backup have lost some of both.
+     * What the servers know of the allocations of a node; answered {@link AllocationStates}. A client compares this
+     * with what it runs and has reported: servers that were restored from a backup have lost some of both.
      */
     record ReadAllocationStates(long requestId, String nodeId) implements Ask {
         /** Refuses null. */
@@ -511,12 +511,16 @@ public sealed interface GatewayMessage {
     /**
      * The answer to {@link ReadAllocationStates}.
      *
+     * @param stoppedIds allocations that were stopped, and whose end the node has yet to report
      * @param isRegionNew whether the region has never had a job, so that a snapshot may still be restored into it
      */
-    record AllocationStates(long requestId, List<AllocationState> states, boolean isRegionNew) implements Answer {
-        /** Takes an ordered copy. */
+    record AllocationStates(
+            long requestId, List<AllocationState> states, List<AllocationId> stoppedIds, boolean isRegionNew)
+            implements Answer {
+        /** Takes ordered copies. */
         public AllocationStates {
             states = List.copyOf(states);
+            stoppedIds = List.copyOf(stoppedIds);
         }
     }
 

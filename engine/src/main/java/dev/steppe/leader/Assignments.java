@@ -101,15 +101,19 @@ final class Assignments {
                 allocation.held());
     }
 
-    /** What the servers know of the live allocations of a node. */
+    /** What the servers know of the allocations of a node that have not ended. */
     static Answer states(GatewayMessage.ReadAllocationStates request, StateView view) {
         NodeRow node = view.node(request.nodeId());
         List<Allocation> rows = node == null ? List.of() : view.liveAllocationsOn(node.ordinal());
+        List<Allocation> stopped = node == null ? List.of() : view.shuttingDownOn(node.ordinal());
         boolean isRegionNew = view.jobCount() == 0
                 && view.past().lastAllocation() == null
                 && view.shift().equals(LogShift.NONE);
         return new GatewayMessage.AllocationStates(
-                request.requestId(), rows.stream().map(row -> state(row, view)).toList(), isRegionNew);
+                request.requestId(),
+                rows.stream().map(row -> state(row, view)).toList(),
+                stopped.stream().map(Allocation::id).toList(),
+                isRegionNew);
     }
 
     private static GatewayMessage.AllocationState state(Allocation row, StateView view) {

@@ -108,8 +108,8 @@ final class GatewayCodecTest {
         GatewayMessage.AllocationState state = new GatewayMessage.AllocationState(
                 new AllocationId(1, 2), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY, 3, 4, -5);
         assertEquals(
-                "011d0700000000000000020204020206080901",
-                hex(new GatewayMessage.AllocationStates(7, List.of(state), true)));
+                "011d0700000000000000020204020206080902020601",
+                hex(new GatewayMessage.AllocationStates(7, List.of(state), List.of(new AllocationId(1, 3)), true)));
     }
 
     /** Other builds read these bytes. */

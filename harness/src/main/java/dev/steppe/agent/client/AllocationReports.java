@@ -4,9 +4,13 @@ import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.TaskState;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.gateway.GatewayMessage.AllocationState;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 
 /** What the servers are told of an allocation. */
 final class AllocationReports {
@@ -18,6 +22,12 @@ final class AllocationReports {
         return report.client() == state.client()
                 && (report.health() == Health.UNKNOWN || report.health() == state.health())
                 && StoredTaskStates.isStored(update.tasks(), state.taskStatesHash());
+    }
+
+    /** The end of a stopped allocation of which the client has no record any more. */
+    static AllocationUpdate forgotten(AllocationId id) {
+        return new AllocationUpdate(
+                id, ClientStatus.COMPLETE, 0, Health.UNKNOWN, "", Collections.emptySortedMap(), List.of());
     }
 
     /** {@code deploymentId}: health that was found for another deployment is not reported. */

@@ -366,6 +366,7 @@ public final class ClientSession implements Agent, ClientListener {
                 known.states().forEach(state -> compare(client, state));
                 known.states().forEach(state -> orphans.remove(state.id()));
                 stopOrphans(client);
+                known.stoppedIds().forEach(id -> reportEnd(client, id));
             } else if (answer instanceof GatewayMessage.Refused) { // By servers of an older build.
                 stopOrphans(client);
             } else {
@@ -399,6 +400,25 @@ public final class ClientSession implements Agent, ClientListener {
         if (reported != null && !AllocationReports.isKnown(reported, state)) {
             taskStates.forget(state.id());
             changes.putIfAbsent(state.id(), reported);
+        }
+    }
+
+    /**
+     * The servers keep the ports and volumes of a stopped allocation until its end, whose report they may have lost.
+     */
+    private void reportEnd(ClientRuntime client, AllocationId id) {
+        Run run = run(id);
+        stop(client, id, run);
+        AllocationUpdate reported = run.reported;
+        if (reported == null) {
+            CompletionStage<Void> unused = client.allocations().thenAccept(knownIds -> {
+                if (!knownIds.contains(id)) {
+                    changes.putIfAbsent(id, AllocationReports.forgotten(id));
+                }
+            });
+        } else if (reported.status().isTerminal()) {
+            taskStates.forget(id);
+            changes.putIfAbsent(id, reported);
         }
     }
 

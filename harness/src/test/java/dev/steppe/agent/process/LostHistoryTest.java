@@ -112,6 +112,48 @@ final class LostHistoryTest {
         assertEquals(task, taskOf("old"));
     }
 
+    @Tag("campaign")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void endsAnAllocationThatWasShuttingDownInTheBackup(boolean isForgotten) throws Exception {
+        AgentProcess client = startClient();
+        deploy("old");
+        List<Path> records = records();
+        api.write("/v1/jobs", job("other", "new"));
+        api.await("/v1/job/other/deployment", LostHistoryTest::isSuccessful);
+        agents.end(client);
+        assertEquals(200, api.send("DELETE", "/v1/job/web", "").status());
+        awaitAllocation("DesiredStatus", "stop");
+        backUp();
+        client = startClient();
+        awaitAllocation("ClientStatus", "complete");
+        if (isForgotten) {
+            agents.end(client);
+            for (Path record : records) {
+                Files.move(record, directory.resolve(record.getFileName()));
+            }
+            startClient();
+        }
+
+        restore();
+
+        awaitAllocation("ClientStatus", "complete");
+        assertEquals(1, taskOf("new").size());
+    }
+
+    private void awaitAllocation(String field, String value) throws Exception {
+        api.await(
+                "/v1/job/web/allocations",
+                rows -> rows.path(0).path(field).asText().equals(value));
+    }
+
+    /** What the client keeps of each allocation. */
+    private List<Path> records() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("client/client/state"))) {
+            return files.toList();
+        }
+    }
+
     private void startServer() throws Exception {
         server = agents.start("server", """
                 server {
