@@ -133,6 +133,25 @@ final class SnapshotCommandsTest {
     }
 
     @Test
+    void keepsItsLevelAndEstimatesTimesForASnapshotOfLevel1() throws OperatingFault {
+        FsmWorld older = FsmWorld.atLevel1();
+        older.submit(saved);
+        apply(EPOCH);
+        int level = view().level();
+
+        apply(stage(1, ImageBytes.of(new StateImage(older.view())), CHUNK_BYTES));
+        restart();
+        apply(EPOCH);
+        long laterIndex = ((CommandOutcome.JobRegistered) apply(submit(later))).index();
+        restart();
+
+        assertEquals(level, view().level());
+        assertEquals(7, view().timeline().writtenMs(older.index()));
+        assertEquals(0, view().timeline().salt(older.index()));
+        assertEquals(5, view().timeline().salt(laterIndex));
+    }
+
+    @Test
     void refusesAnUploadThatAnotherHasReplaced() {
         Command first = stage(1, image, CHUNK_BYTES);
         Command second = stage(2, image, CHUNK_BYTES);
