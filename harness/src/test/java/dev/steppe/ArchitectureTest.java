@@ -27,7 +27,7 @@ final class ArchitectureTest {
                     check.scheduling | IO |
                     client.driver    | IO |
                     client.files     | IO |
-                    client.process   | IO | client.driver
+                    client.process   | IO | client.driver client.files
                     client.docker    | IO | client.driver client.files
                     client.artifact  | IO | client.files
                     client.fingerprint | IO | client.driver

@@ -57,8 +57,7 @@ final class TaskCheck {
             List.of("attr.consul.", "attr.platform.", "attr.unique.consul.", "attr.unique.platform.", "attr.vault.");
 
     /** Fields that Nomad's variables have beside their items. */
-    private static final List<String> VARIABLE_FIELDS =
-            List.of("Keys", "Metadata", "Parent", "Tuples", "Value", "Values");
+    private static final List<String> VARIABLE_FIELDS = List.of("Metadata", "Parent");
 
     private final Job job;
     private final TaskGroup group;
@@ -292,6 +291,9 @@ final class TaskCheck {
             int end = text.indexOf('}', start);
             if (end < 0) {
                 break;
+            } else if (text.startsWith("$", start - 1)) { // escaped for a shell
+                start = text.indexOf(TARGET, start + 1);
+                continue;
             }
             targets.add(text.substring(start + TARGET.length(), end).strip());
             start = text.indexOf(TARGET, end);

@@ -181,7 +181,10 @@ final class TaskVariables {
         return value == null ? "" : value;
     }
 
-    /** A config with the values of all targets in its texts, at any depth. */
+    /**
+     * A config with the values of all targets in its texts, at any depth. Only here, as in Nomad, a doubled sign before
+     * a brace stands for a single one, and begins no target.
+     */
     Map<String, Object> replaced(Map<?, ?> values) {
         Map<String, Object> result = new LinkedHashMap<>();
         values.forEach((name, value) -> result.put(replaced(String.valueOf(name)), replacedValue(value)));
@@ -190,13 +193,25 @@ final class TaskVariables {
 
     private Object replacedValue(Object value) {
         if (value instanceof String text) {
-            return replaced(text);
+            return unescaped(text);
         } else if (value instanceof Map<?, ?> map) {
             return replaced(map);
         } else if (value instanceof List<?> list) {
             return list.stream().map(this::replacedValue).toList();
         }
         return value;
+    }
+
+    private String unescaped(String text) {
+        StringBuilder result = new StringBuilder();
+        int done = 0;
+        for (int brace = text.indexOf('{'); brace >= 0; brace = text.indexOf('{', brace + 1)) {
+            if (text.startsWith("$$", brace - 2) || text.startsWith("%%", brace - 2)) {
+                result.append(replaced(text.substring(done, brace - 2))).append(text, brace - 1, brace + 1);
+                done = brace + 1;
+            }
+        }
+        return result.append(replaced(text.substring(done))).toString();
     }
 
     private static String identifier(String name) {

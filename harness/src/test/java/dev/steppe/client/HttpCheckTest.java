@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import dev.steppe.agent.json.GroupSettings.Request;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,13 +15,21 @@ import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP checks of a server that redirects {@code /STATUS/rest} to {@code /rest}. */
 final class HttpCheckTest {
@@ -68,6 +78,54 @@ final class HttpCheckTest {
         String message = String.valueOf(assertThrows(IOException.class, () -> status("/302".repeat(11) + "/200"))
                 .getMessage());
         assertTrue(message.endsWith("more than 10 times"), message);
+    }
+
+    @Test
+    void acceptsAnUnknownCertificateOnlyIfToldTo(@TempDir Path directory) throws Exception {
+        HttpsServer secure = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        secure.setHttpsConfigurator(new HttpsConfigurator(selfSigned(directory.resolve("keys.p12"))));
+        secure.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        secure.start();
+        SSLContext original = SSLContext.getDefault();
+        try {
+            int port = secure.getAddress().getPort();
+            URI uri = URI.create("https://127.0.0.1:" + port);
+            Request trusting = new Request("https", "POST", "", new TreeMap<>(), "body", true);
+            assertEquals(204, new HttpCheck(trusting, 60_000).status(uri));
+            assertThrows(SSLHandshakeException.class, () -> new HttpCheck(POST, 60_000).status(uri));
+
+            SSLContext.setDefault(secure.getHttpsConfigurator().getSSLContext());
+            assertEquals(204, new HttpCheck(POST, 60_000).status(uri));
+            URI otherName = URI.create("https://localhost:" + port);
+            assertThrows(SSLHandshakeException.class, () -> new HttpCheck(POST, 60_000).status(otherName));
+        } finally {
+            SSLContext.setDefault(original);
+            secure.stop(0);
+        }
+    }
+
+    /** Presents and trusts a new certificate for 127.0.0.1. */
+    private static SSLContext selfSigned(Path file) throws Exception {
+        String password = "only-for-tests";
+        String keytool =
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+        List<String> command = new ArrayList<>(List.of(keytool, "-genkeypair", "-keyalg", "EC", "-dname", "CN=shop"));
+        command.addAll(List.of("-ext", "san=ip:127.0.0.1", "-keystore", file.toString(), "-storepass", password));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
+        KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+        keys.init(store, password.toCharArray());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        return context;
     }
 
     @Test

@@ -82,7 +82,7 @@ final class JobCheckTest {
             IGNORED     | restart.render_templates | restart { render_templates = true } | ''
             IGNORED     | action (Actions) has no effect | '' | action "a" { command = "b" }
             IGNORED     | logs.max_files | '' | logs { max_files = 0 }
-            IGNORED     | reads .Tuples | '' | template {; destination = "a"; data = "{{ (nomadVar `nomad/jobs`).Tuples }}"; }
+            IGNORED     | reads .Parent | '' | template {; destination = "a"; data = "{{ (nomadVar `nomad/jobs`).Parent }}"; }
             IGNORED     | uses attr.consul.version | '' | template {; destination = "a"; data = "{{ env `attr.consul.version` }}"; }
             IGNORED     | uses attr.platform.aws.ami-id | '' | env { A = "${attr.platform.aws.ami-id}" }
             IGNORED     | uses NOMAD_PORT_htpp | '' | env { A = "${NOMAD_PORT_htpp}" }

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.client.driver.DriverFault;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,12 +86,38 @@ final class TaskTemplateTest {
                 "{{ $x := \"abcdefgh\" }}{{ range loop 40 }}{{ $x = print $x $x }}{{ end }};too long",
                 "{{ lt 1 \"2\" }};compares a number with a text",
                 "{{ .Name }};asks for .Name of nothing",
+                "{{ sprig_div 1 0 }};divides by zero",
+                "{{ template `a` }};which it does not define",
+                "{{ define `a` }};without an end",
+                "{{ define `a` }}{{ template `a` }}{{ end }}{{ template `a` }};levels deep",
+                "{{ $x := 1 }}{{ block `a` 1 }}{{ $x }}{{ end }};is not declared",
+                "{{ $x := 1 }}{{ range loop 2000 }}{{ $x = sprig_list $x }}{{ end }};levels deep",
+                "{{ $x := 1 }}{{ range loop 99 }}{{ $x = sprig_list $x $x }}{{ end }};takes too much work",
+                "{{ sprig_repeat 1000000 (sprig_repeat 1000 `a`) }};takes too much work",
                 "{{ divide 0 1 }};has no result for divide",
             })
     void whatCannotBeRenderedIsRefusedWithASentence(String template, String sentence) {
         String refusal =
                 assertThrows(DriverFault.class, () -> rendered(template)).getMessage();
         assertTrue(refusal.startsWith("the template of local/x ") && refusal.contains(sentence), refusal);
+    }
+
+    /** The texts are what the agent of Nomad 1.11.3 wrote, with the same variable. */
+    @Test
+    void writesWhatNomadWrites() throws IOException, DriverFault {
+        JsonNode recordings = new ObjectMapper().readTree(getClass().getResourceAsStream("templates-of-nomad.json"));
+        assertFalse(recordings.isEmpty());
+        for (JsonNode recording : recordings) {
+            String template = recording.get("template").asText();
+            assertEquals(recording.get("text").asText(), rendered(template), template);
+        }
+    }
+
+    @Test
+    void aMissingItemIsFalse() throws DriverFault {
+        String template =
+                "{{ with nomadVar `nomad/jobs/shop` }}{{ if .none }}x{{ end }}{{ .none | sprig_default 1 }}{{ end }}";
+        assertEquals("1", rendered(template));
     }
 
     @Test

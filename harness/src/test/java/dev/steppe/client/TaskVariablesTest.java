@@ -67,6 +67,15 @@ final class TaskVariablesTest {
     }
 
     @Test
+    void onlyAConfigHasEscapes() {
+        List<String> written = List.of("$${NOMAD_DC}", "$$${NOMAD_DC}", "$$", "%%{a}", "$${A:-${NOMAD_DC}}");
+        assertEquals(
+                Map.of("args", List.of("${NOMAD_DC}", "$${NOMAD_DC}", "$$", "%{a}", "${A:-mine}")),
+                variables().replaced(Map.of("args", written)));
+        assertEquals("$${X} $mine", variables().replaced("$${X} $${NOMAD_DC}"));
+    }
+
+    @Test
     void theEnvironmentDescribesTheAllocation() {
         TaskVariables variables = variables();
         Map<String, String> env = variables.env();

@@ -160,6 +160,20 @@ public final class TaskFiles implements Closeable {
         write(path, mode, owner, out -> out.write(content));
     }
 
+    /**
+     * Lets those execute a regular file who may read it. A file with a second name, which may be outside, stays as it
+     * is.
+     */
+    public void makeExecutable(Path path) throws IOException {
+        try (Location file = confined.locate(path)) {
+            Path pinned = pin(file);
+            if (pinned != null && (int) Files.getAttribute(pinned, "unix:nlink") == 2) {
+                int mode = (int) Files.getAttribute(pinned, "unix:mode") & PERMISSION_BITS;
+                Files.setAttribute(pinned, "unix:mode", mode | ((mode & 0444) >> 2));
+            }
+        }
+    }
+
     /** Creates a symbolic link. It may lead anywhere, since the client follows none out of the directory. */
     public void createSymbolicLink(Path path, Path target) throws IOException {
         try (Location link = locateNew(path)) {

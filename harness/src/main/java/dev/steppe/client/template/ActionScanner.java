@@ -7,6 +7,8 @@ import java.util.List;
 /** Divides a template into texts and actions, and an action into tokens. */
 final class ActionScanner {
     private static final String BLANKS = " \t\r\n";
+    /** Begins the names of the only functions that have a dot. */
+    private static final String SCRATCH = "scratch.";
 
     private final String text;
     private int at;
@@ -96,7 +98,11 @@ final class ActionScanner {
             }
             return new Token(Kind.NUMBER, text.substring(start, at), isAttached);
         } else if (isWordPart(c)) {
-            return new Token(Kind.WORD, word(), isAttached);
+            if (text.startsWith(SCRATCH, at)) {
+                at += SCRATCH.length();
+            }
+            word();
+            return new Token(Kind.WORD, text.substring(start, at), isAttached);
         }
         String sign = text.startsWith(":=", at) ? ":=" : String.valueOf(c);
         if (!List.of("(", ")", "|", ",", "=", ":=").contains(sign)) {

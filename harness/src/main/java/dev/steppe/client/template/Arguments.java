@@ -14,7 +14,7 @@ import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What a function was called with. A result that can outgrow the values many times is built with the budget. */
-record Arguments(String function, List<@Nullable Object> values, WorkBudget budget) {
+record Arguments(String function, List<@Nullable Object> values, WorkBudget budget, Scratch scratch) {
     private static final int SMALL_MAX = 1_000;
 
     int count() {
@@ -46,6 +46,13 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
             return list;
         }
         throw wrong(position, "a list");
+    }
+
+    Map<?, ?> map(int position) throws TemplateFault {
+        if (get(position) instanceof Map<?, ?> map) {
+            return map;
+        }
+        throw wrong(position, "an object");
     }
 
     long whole(int position) throws TemplateFault {
@@ -107,7 +114,9 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
     Object element() throws TemplateFault {
         Object value = get(0);
         for (Object key : values.subList(1, values.size())) {
-            if (value instanceof Map<?, ?> map) {
+            if (value instanceof Items items) {
+                value = items.item(Values.text(key, budget));
+            } else if (value instanceof Map<?, ?> map) {
                 value = map.get(Values.text(key, budget));
             } else if (value instanceof List<?> list && key instanceof Long place) {
                 if (place < 0 || place >= list.size()) {
@@ -121,14 +130,26 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         return value;
     }
 
-    /** The parts of the second text between the first, also the empty ones. */
-    List<String> parts() throws TemplateFault {
+    /** The parts of {@code text} between the first argument, also the empty ones. */
+    List<String> parts(String text) throws TemplateFault {
         if (!text(0).isEmpty()) {
-            return budget.split(text(1), text(0));
+            return budget.split(text, text(0));
         }
         List<String> characters = budget.newList();
-        text(1).codePoints().forEach(code -> characters.add(Character.toString(code)));
+        text.codePoints().forEach(code -> characters.add(Character.toString(code)));
         return characters;
+    }
+
+    /** The second text, with as many blanks as the first argument says before each line that is not empty. */
+    String indented() throws TemplateFault {
+        String margin = " ".repeat(small(0));
+        MeteredText text = budget.newText();
+        String separator = "";
+        for (String line : budget.split(text(1), "\n")) {
+            text.append(separator).append(line.isEmpty() ? "" : margin).append(line);
+            separator = "\n";
+        }
+        return text.toString();
     }
 
     boolean isIn(int element, int whole) throws TemplateFault {

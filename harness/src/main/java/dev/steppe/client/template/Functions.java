@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The functions of templates, with the order of arguments that job files know. */
 final class Functions {
-    private static final int ANY = Integer.MAX_VALUE;
+    static final int ANY = Integer.MAX_VALUE;
     private static final int LOOP_MAX = 100_000;
     /** Reading a variable may take a request to the servers. */
     private static final int VARIABLE_STEPS = 2_048;
@@ -29,16 +29,18 @@ final class Functions {
 
     private final Template.Variables variables;
     private final WorkBudget budget;
+    private final Scratch scratch;
 
     Functions(Template.Variables variables, WorkBudget budget) {
         this.budget = budget;
         this.variables = variables;
+        scratch = new Scratch(budget);
     }
 
     /** A function that takes {@code least} to {@code most} arguments. */
-    private record Known(int least, int most, Body body) {}
+    record Known(int least, int most, Body body) {}
 
-    private interface Body {
+    interface Body {
         @Nullable
         Object apply(Arguments arguments, Template.Variables variables) throws TemplateFault;
     }
@@ -47,12 +49,19 @@ final class Functions {
         return BY_NAME.keySet();
     }
 
+    /** The functions with a prefix if {@code name} has that prefix, or else those without one. */
+    private static List<String> namesLike(String name) {
+        return names().stream()
+                .filter(known -> known.startsWith("sprig_") == name.startsWith("sprig_"))
+                .toList();
+    }
+
     /** Refuses what no rendering could call. */
     static void check(String name, int argumentCount, String source) throws TemplateFault {
         Known known = BY_NAME.get(name);
         if (known == null) {
             throw new TemplateFault("contains " + source + ", which clients cannot evaluate; \"" + name
-                    + "\" is not among " + String.join(", ", names()));
+                    + "\" is not among " + String.join(", ", namesLike(name)));
         } else if (argumentCount < known.least || argumentCount > known.most) {
             throw new TemplateFault(
                     "contains " + source + ", which gives " + name + " " + argumentCount + " values; it takes "
@@ -67,7 +76,7 @@ final class Functions {
         if (known == null) {
             throw new TemplateFault("calls " + name + ", which is no function");
         }
-        return known.body.apply(new Arguments(name, arguments, budget), variables);
+        return known.body.apply(new Arguments(name, arguments, budget, scratch), variables);
     }
 
     private static Map<String, Known> byName() {
@@ -79,6 +88,8 @@ final class Functions {
         all.putAll(lists());
         all.putAll(numbers());
         all.putAll(codes());
+        all.putAll(scratch());
+        SprigFunctions.addTo(all);
         return all;
     }
 
@@ -91,7 +102,7 @@ final class Functions {
                                 throw TemplateFault.passing(
                                         "needs the variable " + given.text(0) + ", which does not exist");
                             }
-                            return items;
+                            return new Items(items);
                         }),
                 "nomadVarExists", new Known(1, 1, (given, names) -> items(given, names) != null),
                 "env", new Known(1, 1, (given, names) -> names.valueOf(given.text(0))),
@@ -161,10 +172,7 @@ final class Functions {
                     return text.endsWith(given.text(0)) ? text.substring(0, end) : text;
                 })),
                 entry("replaceAll", new Known(3, 3, (given, names) -> given.replaced())),
-                entry("indent", new Known(2, 2, (given, names) -> {
-                    String margin = " ".repeat(given.small(0));
-                    return margin + given.budget().replace(given.text(1), "\n", "\n" + margin);
-                })));
+                entry("indent", new Known(2, 2, (given, names) -> given.indented())));
     }
 
     private static Map<String, Known> patterns() {
@@ -183,7 +191,10 @@ final class Functions {
         return Map.ofEntries(
                 entry("len", new Known(1, 1, (given, names) -> given.length(0))),
                 entry("index", new Known(1, ANY, (given, names) -> given.element())),
-                entry("split", new Known(2, 2, (given, names) -> given.parts())),
+                entry("split", new Known(2, 2, (given, names) -> {
+                    String text = given.text(1).strip();
+                    return text.isEmpty() ? List.of() : given.parts(text);
+                })),
                 entry("join", new Known(2, 2, (given, names) -> given.joined(given.text(0), given.list(1)))),
                 entry("contains", new Known(2, 2, (given, names) -> given.isIn(0, 1))),
                 entry("in", new Known(2, 2, (given, names) -> given.isIn(1, 0))),
@@ -250,10 +261,32 @@ final class Functions {
                 entry("md5sum", new Known(1, 1, (given, names) -> digest("MD5", given))),
                 entry("sha256Hex", new Known(1, 1, (given, names) -> digest("SHA-256", given))),
                 entry("parseJSON", new Known(1, 1, (given, names) -> JsonForm.read(given.text(0), given.budget()))),
+                entry("toYAML", new Known(1, 1, (given, names) -> YamlForm.write(given.get(0), given.budget()))),
                 entry("toJSON", new Known(1, 1, (given, names) -> JsonForm.write(given.get(0), false, given.budget()))),
                 entry(
                         "toJSONPretty",
                         new Known(1, 1, (given, names) -> JsonForm.write(given.get(0), true, given.budget()))));
+    }
+
+    private static Map<String, Known> scratch() {
+        return Map.of(
+                "scratch.Key", new Known(1, 1, (given, names) -> given.scratch().has(given.text(0))),
+                "scratch.Get", new Known(1, 1, (given, names) -> given.scratch().get(given.text(0))),
+                "scratch.Set", scratchSet(true),
+                "scratch.SetX", scratchSet(false),
+                "scratch.MapSet", scratchMapSet(true),
+                "scratch.MapSetX", scratchMapSet(false),
+                "scratch.MapValues",
+                        new Known(1, 1, (given, names) -> given.scratch().valuesOfMap(given.text(0))));
+    }
+
+    private static Known scratchSet(boolean replaces) {
+        return new Known(2, 2, (given, names) -> given.scratch().set(given.text(0), given.get(1), replaces));
+    }
+
+    private static Known scratchMapSet(boolean replaces) {
+        return new Known(
+                3, 3, (given, names) -> given.scratch().setInMap(given.text(0), given.text(1), given.get(2), replaces));
     }
 
     private static String decoded(Base64.Decoder decoder, Arguments given) throws TemplateFault {
@@ -264,7 +297,7 @@ final class Functions {
         }
     }
 
-    private static String digest(String algorithm, Arguments given) throws TemplateFault {
+    static String digest(String algorithm, Arguments given) throws TemplateFault {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance(algorithm).digest(given.bytes(0)));
         } catch (NoSuchAlgorithmException e) {

@@ -2,6 +2,7 @@ package dev.steppe.client.template;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
@@ -44,11 +45,22 @@ final class JsonForm {
         }
     }
 
+    /** {@code text} in double quotes, with escapes. */
+    static String quoted(String text, WorkBudget budget) {
+        StringBuilder escaped = new StringBuilder();
+        JsonStringEncoder.getInstance().quoteAsString(text, escaped);
+        return budget.newText().append('"').append(escaped).append('"').toString();
+    }
+
+    /** As Go does, it escapes the signs that have a meaning in HTML. */
     static String write(@Nullable Object value, boolean isPretty, WorkBudget budget) throws TemplateFault {
         try {
             MeteredText text = budget.newText();
             (isPretty ? PRETTY : COMPACT).writeValue(text, value);
-            return text.toString();
+            return text.toString()
+                    .replace("<", "\\u003c")
+                    .replace(">", "\\u003e")
+                    .replace("&", "\\u0026");
         } catch (IOException e) {
             throw new TemplateFault("has a value that cannot be written as JSON");
         }

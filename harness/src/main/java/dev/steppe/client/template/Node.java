@@ -17,6 +17,9 @@ sealed interface Node {
     /** {@code range}. */
     record Loop(Pipeline elements, List<Node> body, List<Node> whenEmpty) implements Node {}
 
+    /** {@code template}: writes the definition {@code name}, with {@code dot} as its dot. */
+    record Inclusion(String name, Expression dot) implements Node {}
+
     /** {@code break} or {@code continue}. */
     record Jump(boolean isBreak) implements Node {}
 

@@ -24,15 +24,24 @@ final class Rendering {
     static final long STEPS_MAX = 1L << 25;
 
     private static final int DEPTH_MAX = 300;
+    /** Of blocks and definitions that are being written. */
+    private static final int LEVELS_MAX = 300;
+    /** Of lists and objects within each other. */
+    private static final int VALUE_DEPTH_MAX = 1_000;
     /** Functions that do not visit the whole list or object. */
     private static final Set<String> LOOK_UPS = Set.of("and", "or", "not", "len", "index");
 
     private final WorkBudget budget;
     private final Functions functions;
     private final StringBuilder output = new StringBuilder();
-    private final Deque<Map<String, Value>> scopes = new ArrayDeque<>();
+    private final Map<String, List<Node>> definitions;
+    private Deque<Map<String, Value>> scopes = new ArrayDeque<>();
+    /** What {@code $} stands for. */
+    private @Nullable Object firstDot;
+
     private @Nullable Object dot;
     private int depth;
+    private int levels;
 
     /** The content of a variable. */
     private static final class Value {
@@ -46,7 +55,8 @@ final class Rendering {
         CONTINUE
     }
 
-    Rendering(Template.Variables variables, WorkBudget budget) {
+    Rendering(Map<String, List<Node>> definitions, Template.Variables variables, WorkBudget budget) {
+        this.definitions = definitions;
         this.budget = budget;
         functions = new Functions(variables, budget);
     }
@@ -70,6 +80,15 @@ final class Rendering {
     }
 
     private Then write(List<Node> nodes) throws TemplateFault {
+        if (++levels > LEVELS_MAX) {
+            throw new TemplateFault("includes its definitions more than " + LEVELS_MAX + " levels deep");
+        }
+        Then then = writeEach(nodes);
+        levels--;
+        return then;
+    }
+
+    private Then writeEach(List<Node> nodes) throws TemplateFault {
         for (Node node : nodes) {
             budget.spend(WorkBudget.VALUE_STEPS);
             Then then = Then.GO_ON;
@@ -82,6 +101,8 @@ final class Rendering {
                 then = choose(choice);
             } else if (node instanceof Node.Loop loop) {
                 then = loop(loop);
+            } else if (node instanceof Node.Inclusion inclusion) {
+                include(inclusion);
             } else if (node instanceof Node.Jump jump) {
                 then = jump.isBreak() ? Then.BREAK : Then.CONTINUE;
             }
@@ -90,6 +111,26 @@ final class Rendering {
             }
         }
         return Then.GO_ON;
+    }
+
+    /** A definition sees none of the variables around its inclusion. */
+    private void include(Node.Inclusion inclusion) throws TemplateFault {
+        budget.spend((long) WorkBudget.VALUE_STEPS + inclusion.name().length());
+        List<Node> definition = definitions.get(inclusion.name());
+        if (definition == null) {
+            throw new TemplateFault("includes \"" + inclusion.name() + "\", which it does not define");
+        }
+        Deque<Map<String, Value>> outerScopes = scopes;
+        Object outerDot = dot;
+        Object outerFirstDot = firstDot;
+        dot = eval(inclusion.dot());
+        firstDot = dot;
+        scopes = new ArrayDeque<>();
+        scopes.push(new HashMap<>());
+        write(definition);
+        scopes = outerScopes;
+        dot = outerDot;
+        firstDot = outerFirstDot;
     }
 
     private Then choose(Node.Choice choice) throws TemplateFault {
@@ -179,46 +220,55 @@ final class Rendering {
         } else if (expression instanceof Expression.Dot) {
             return dot;
         } else if (expression instanceof Expression.Variable variable) {
-            return variable.name().equals("$") ? null : variable(variable.name()).content;
+            return variable.name().equals("$") ? firstDot : variable(variable.name()).content;
         } else if (expression instanceof Expression.Member member) {
             budget.spend(member.name().length());
-            return Values.member(eval(member.of()), member.name());
+            return Values.member(eval(member.of()), member.name(), budget);
         }
         return call((Expression.Call) expression);
     }
 
     private @Nullable Object call(Expression.Call call) throws TemplateFault {
         boolean isAnd = call.function().equals("and");
+        boolean isLogical = isAnd || call.function().equals("or");
         List<@Nullable Object> arguments = new ArrayList<>();
         for (Expression one : call.arguments()) {
             Object argument = eval(one);
-            if ((isAnd || call.function().equals("or")) && Values.isTrue(argument) != isAnd) {
+            if (isLogical && Values.isTrue(argument) != isAnd) {
                 return argument; // The others are not evaluated.
             }
-            arguments.add(argument);
-            charge(argument, !LOOK_UPS.contains(call.function()));
+            arguments.add(!isLogical && argument instanceof Items.Item item ? item.value() : argument);
+            charge(argument, !LOOK_UPS.contains(call.function()), 0);
         }
-        if (isAnd || call.function().equals("or")) {
+        if (isLogical) {
             return arguments.get(arguments.size() - 1);
         }
         Object result = functions.call(call.function(), arguments);
         if (result instanceof String text && text.length() > TEXT_MAX) {
             throw new TemplateFault("makes a text that is too long");
         }
-        charge(result, !LOOK_UPS.contains(call.function()));
+        charge(result, !LOOK_UPS.contains(call.function()), 0);
         return result;
     }
 
     /** Charges the characters of {@code value}, and if {@code isWhole} also what its lists and objects contain. */
-    private void charge(@Nullable Object value, boolean isWhole) {
+    private void charge(@Nullable Object value, boolean isWhole, int valueDepth) throws TemplateFault {
         budget.spend(1L + (value instanceof String text ? text.length() : 0));
-        if (isWhole && value instanceof List<?> list) {
-            list.forEach(element -> charge(element, true));
+        if (valueDepth > VALUE_DEPTH_MAX) {
+            throw new TemplateFault("makes a value that is more than " + VALUE_DEPTH_MAX + " levels deep");
+        } else if (value instanceof Items.Item item) {
+            budget.spend(item.value().length());
+        } else if (value instanceof Items.Tuple tuple) {
+            budget.spend((long) tuple.key().length() + tuple.value().length());
+        } else if (isWhole && value instanceof List<?> list) {
+            for (Object element : list) {
+                charge(element, true, valueDepth + 1);
+            }
         } else if (isWhole && value instanceof Map<?, ?> map) {
-            map.forEach((name, field) -> {
-                charge(name, true);
-                charge(field, true);
-            });
+            for (Map.Entry<?, ?> field : map.entrySet()) {
+                charge(field.getKey(), true, valueDepth + 1);
+                charge(field.getValue(), true, valueDepth + 1);
+            }
         }
     }
 }

@@ -8,8 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** A template that was read without a fault. Immutable. */
 public final class Template {
     private final List<Node> nodes;
+    private final Map<String, List<Node>> definitions;
 
-    private Template(List<Node> nodes) {
+    private Template(List<Node> nodes, Map<String, List<Node>> definitions) {
+        this.definitions = definitions;
         this.nodes = nodes;
     }
 
@@ -32,12 +34,13 @@ public final class Template {
      * @param right ends it
      */
     public static Template parse(String text, String left, String right) throws TemplateFault {
-        return new Template(new TemplateParser(ActionScanner.parts(text, left, right)).parse());
+        TemplateParser parser = new TemplateParser(ActionScanner.parts(text, left, right));
+        return new Template(parser.parse(), parser.definitions());
     }
 
     /** What it reads. */
     public TemplateUses uses() {
-        return new TemplateUses(nodes);
+        return new TemplateUses(nodes, definitions.values());
     }
 
     /** The text with the values of its actions. */
@@ -46,6 +49,6 @@ public final class Template {
     }
 
     String render(Variables variables, WorkBudget budget) throws TemplateFault {
-        return new Rendering(variables, budget).render(nodes);
+        return new Rendering(definitions, variables, budget).render(nodes);
     }
 }

@@ -5,7 +5,9 @@ import dev.steppe.client.template.Node.Expression;
 import dev.steppe.client.template.Node.Pipeline;
 import dev.steppe.client.template.Token.Kind;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,7 @@ final class TemplateParser {
     private static final Set<String> BLOCKS = Set.of("if", "with", "range");
 
     private final List<Part> parts;
+    private final Map<String, List<Node>> definitions = new LinkedHashMap<>();
     private int next;
     private int depth;
     /** The action that is being read. */
@@ -32,6 +35,11 @@ final class TemplateParser {
             throw new TemplateFault("has " + action.source() + " without a block that it belongs to");
         }
         return nodes;
+    }
+
+    /** What {@code define} and {@code block} have named, once the template is parsed. */
+    Map<String, List<Node>> definitions() {
+        return definitions;
     }
 
     /** Reads up to {@code end} or {@code else}, which then is the current action, or to the end of the template. */
@@ -53,7 +61,11 @@ final class TemplateParser {
                 return nodes;
             }
             next++;
-            nodes.add(node(first));
+            if (first != null && first.isWord("define")) {
+                define(name());
+            } else {
+                nodes.add(node(first));
+            }
         }
         return nodes;
     }
@@ -62,6 +74,14 @@ final class TemplateParser {
         if (first != null && BLOCKS.contains(first.text()) && first.kind() == Kind.WORD) {
             token++;
             return block(first.text());
+        } else if (first != null && (first.isWord("template") || first.isWord("block"))) {
+            Node.Inclusion inclusion =
+                    new Node.Inclusion(name(), peek() == null ? new Expression.Constant(null) : value());
+            finish();
+            if (first.isWord("block")) {
+                define(inclusion.name());
+            }
+            return inclusion;
         } else if (first != null && (first.isWord("break") || first.isWord("continue"))) {
             token++;
             finish();
@@ -92,6 +112,34 @@ final class TemplateParser {
             finish();
             otherwise = nodes();
         }
+        end(begin);
+        return choice(keyword, pipeline, body, otherwise);
+    }
+
+    /** The quoted name after the keyword of the action. */
+    private String name() throws TemplateFault {
+        token++;
+        Token name = peek();
+        if (name == null || name.kind() != Kind.TEXT) {
+            throw unreadable();
+        }
+        token++;
+        return name.text();
+    }
+
+    private void define(String name) throws TemplateFault {
+        enter();
+        Part begin = action;
+        finish();
+        List<Node> body = nodes();
+        end(begin);
+        if (definitions.put(name, body) != null) {
+            throw new TemplateFault("defines \"" + name + "\" twice");
+        }
+    }
+
+    /** Leaves the block that {@code begin} has opened. */
+    private void end(Part begin) throws TemplateFault {
         if (next == parts.size() || !action.tokens().get(0).isWord("end")) {
             throw new TemplateFault("has " + begin.source() + " without an end");
         }
@@ -99,7 +147,6 @@ final class TemplateParser {
         token = 1;
         finish();
         depth--;
-        return choice(keyword, pipeline, body, otherwise);
     }
 
     private static Node choice(String keyword, Pipeline pipeline, List<Node> body, List<Node> otherwise) {

@@ -2,6 +2,7 @@ package dev.steppe.client.template;
 
 import dev.steppe.client.template.Node.Expression;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -18,8 +19,9 @@ public final class TemplateUses {
      */
     public record Call(String function, String argument, boolean isConditional) {}
 
-    TemplateUses(List<Node> nodes) {
+    TemplateUses(List<Node> nodes, Collection<List<Node>> definitions) {
         visit(nodes, false);
+        definitions.forEach(definition -> visit(definition, true));
     }
 
     /** The calls of these functions, in the order of the text. */
@@ -41,6 +43,8 @@ public final class TemplateUses {
                 visit(choice.condition().value(), isConditional);
                 visit(choice.then(), true);
                 visit(choice.otherwise(), true);
+            } else if (node instanceof Node.Inclusion inclusion) {
+                visit(inclusion.dot(), isConditional);
             } else if (node instanceof Node.Loop loop) {
                 visit(loop.elements().value(), isConditional);
                 visit(loop.body(), true);

@@ -55,7 +55,7 @@ final class TextFormat {
             text = Long.toString(given.whole(argument));
         } else {
             text = verb == 'q'
-                    ? JsonForm.write(given.text(argument), false, given.budget())
+                    ? JsonForm.quoted(given.text(argument), given.budget())
                     : Values.text(value, given.budget());
         }
         String whole = flags.contains(".") ? flags.substring(0, flags.indexOf('.')) : flags;

@@ -25,8 +25,10 @@ final class Values {
             return !text.isEmpty();
         } else if (value instanceof List<?> list) {
             return !list.isEmpty();
+        } else if (value instanceof Items.Item item) {
+            return !item.value().isEmpty();
         }
-        return value instanceof Map<?, ?> map && !map.isEmpty();
+        return value instanceof Map<?, ?> map ? !map.isEmpty() : value instanceof Items.Tuple;
     }
 
     /** As Go prints it. */
@@ -69,6 +71,8 @@ final class Values {
             for (Object one : list) {
                 entries.add(new SimpleEntry<>(position++, one));
             }
+        } else if (value instanceof Items items) {
+            items.keySet().forEach(key -> entries.add(new SimpleEntry<>(key, items.item(key))));
         } else if (value instanceof Map<?, ?> map) {
             map.forEach((name, member) -> entries.add(new SimpleEntry<>(name, member)));
         } else if (value != null) {
@@ -78,9 +82,16 @@ final class Values {
     }
 
     /** The member of an object; nothing if it has none. */
-    static @Nullable Object member(@Nullable Object of, String name) throws TemplateFault {
-        if (of instanceof Map<?, ?> map) {
+    static @Nullable Object member(@Nullable Object of, String name, WorkBudget budget) throws TemplateFault {
+        if (of instanceof Items items) {
+            return items.field(name, budget);
+        } else if (of instanceof Map<?, ?> map) {
             return map.get(name);
+        } else if (of instanceof Items.Item item
+                && List.of("Key", "Value", "String").contains(name)) {
+            return name.equals("Key") ? item.key() : item.value();
+        } else if (of instanceof Items.Tuple tuple && List.of("K", "V").contains(name)) {
+            return name.equals("K") ? tuple.key() : tuple.value();
         }
         throw new TemplateFault("asks for ." + name + " of " + kind(of));
     }
@@ -108,7 +119,7 @@ final class Values {
     static String kind(@Nullable Object value) {
         if (value == null) {
             return "nothing";
-        } else if (value instanceof String) {
+        } else if (value instanceof String || value instanceof Items.Item) {
             return "a text";
         } else if (value instanceof Number) {
             return "a number";

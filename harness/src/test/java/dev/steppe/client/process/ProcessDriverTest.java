@@ -62,6 +62,25 @@ final class ProcessDriverTest {
         Files.setPosixFilePermissions(scratch, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
+    @Test
+    void makesOnlyTheTasksOwnFilesExecutable() throws IOException, DriverFault {
+        TaskLaunch launch = launch("script", "", 0, Map.of());
+        Path local = launch.directories().local();
+        Path script = Files.createFile(local.resolve("run.sh"));
+        for (String name : List.of("run.sh", "local/run.sh", script.toString())) {
+            Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rw-r-----"));
+            assertEquals(List.of(script.toString()), Programs.resolved(List.of(name), launch));
+            assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(script)));
+        }
+        Path outside = Files.createFile(scratch.resolve("outside"));
+        Files.createSymbolicLink(local.resolve("soft"), outside);
+        Files.createLink(local.resolve("hard"), outside);
+        for (String name : List.of(outside.toString(), "../outside", "soft", "hard")) {
+            assertThrows(DriverFault.class, () -> Programs.resolved(List.of(name), launch), name);
+        }
+        assertFalse(Files.isExecutable(outside));
+    }
+
     private TaskLaunch launch(String runId, String user, long memoryMaxBytes, Map<String, Object> config)
             throws IOException {
         Path task = Files.createDirectories(scratch.resolve(runId));
