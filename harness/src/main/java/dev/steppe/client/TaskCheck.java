@@ -102,16 +102,8 @@ final class TaskCheck {
                     settings.artifacts().get(i).source(),
                     findings);
         }
-        String program = driver == null || driver.hasOwnFiles() ? "" : program(settings);
         for (int i = 0; i < settings.templates().size(); i++) {
-            Template template = settings.templates().get(i);
-            template(task, "Templates[" + i + "]", template, findings);
-            if (inTask(template.destination()).equals(program)) {
-                apply(
-                        new TaskRules.Rule(
-                                "Templates[" + i + "].Perms", Severity.UNSUPPORTED, () -> executable(template)),
-                        findings);
-            }
+            template(task, "Templates[" + i + "]", settings.templates().get(i), findings);
         }
         services(settings.services(), true, findings);
         conditions(task.constraints(), new Preferences(task.affinities(), List.of()), findings);
@@ -174,26 +166,6 @@ final class TaskCheck {
                 ports,
                 List.of(),
                 LIMITS);
-    }
-
-    /** Where a driver of processes looks first for the task's command; empty if it has none. */
-    private String program(GroupSettings.Task settings) {
-        return settings.config().get("command") instanceof String command
-                ? inTask(command.contains("/") ? command : "local/" + command)
-                : "";
-    }
-
-    private String inTask(String path) {
-        String replaced = variables.replaced(path);
-        String relative = replaced.startsWith("./") ? replaced.substring(2) : replaced;
-        return relative.startsWith("/") ? relative : DIRECTORIES.task() + "/" + relative;
-    }
-
-    private static void executable(Template template) throws DriverFault {
-        if (!TemplateFiles.permissions(template).contains("x")) {
-            throw DriverFault.lasting(
-                    template.destination() + " is the task's command, but may not be executed; write 0755");
-        }
     }
 
     private void template(Task task, String field, Template template, Findings findings) {

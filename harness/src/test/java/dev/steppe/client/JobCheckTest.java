@@ -67,7 +67,6 @@ final class JobCheckTest {
             UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ key `k` }}"; }
             UNSUPPORTED | leads out | '' | template { destination = "${NOMAD_ALLOC_DIR}/logs/a" }
             UNSUPPORTED | reads variable db | '' | template {; destination = "a"; data = "{{ nomadVar `db` }}"; }
-            UNSUPPORTED | may not be executed | '' | driver = "exec"; config { command = "local/a" }; template { destination = "local/a" }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "git::https://example.com/a" }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "s3://${meta.bucket}/a" }
             IGNORED     | "web" is not registered in Consul | service { name = "web" } | ''
