@@ -241,7 +241,16 @@ final class TaskSetup {
                 ports(),
                 devices(),
                 mounts(variables),
-                limits());
+                limits(),
+                dns(variables));
+    }
+
+    private TaskLaunch.Dns dns(TaskVariables variables) {
+        GroupSettings.Dns dns = settings.dns();
+        return new TaskLaunch.Dns(
+                dns.servers().stream().map(variables::replaced).toList(),
+                dns.searches().stream().map(variables::replaced).toList(),
+                dns.options().stream().map(variables::replaced).toList());
     }
 
     /** What a volume covers must exist. A task with files of its own has no part in that. */
@@ -305,10 +314,13 @@ final class TaskSetup {
     }
 
     private List<TaskLaunch.Port> ports() throws DriverFault {
-        boolean isMapped = driver.hasOwnNetwork(TaskOptions.of(settings.config()));
+        TaskOptions config = TaskOptions.of(settings.config());
+        boolean isMapped = driver.hasOwnNetwork(config);
+        Map<String, Integer> mapped = driver.mappedPorts(config);
         List<TaskLaunch.Port> ports = new ArrayList<>();
         for (Held.Port port : allocation.held().ports()) {
-            int inside = isMapped && port.to() > 0 ? port.to() : port.number();
+            int to = mapped.getOrDefault(port.label(), port.to());
+            int inside = isMapped && to > 0 ? to : port.number();
             ports.add(new TaskLaunch.Port(port.label(), address(port), port.number(), inside));
         }
         return ports;

@@ -29,6 +29,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      * @param killSignal empty = SIGTERM
      * @param shutdownDelayMs from the removal of its services to its stop
      * @param payloadFile where the payload of a dispatched job is written, below {@code local/}; empty = nowhere
+     * @param dns that of the group's network
      */
     public record Task(
             Map<String, Object> config,
@@ -41,7 +42,8 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             List<Template> templates,
             List<Service> services,
             List<Mount> mounts,
-            String payloadFile) {
+            String payloadFile,
+            Dns dns) {
         /** Takes copies. */
         public Task {
             config = Collections.unmodifiableMap(new TreeMap<>(config));
@@ -49,6 +51,47 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             templates = List.copyOf(templates);
             services = List.copyOf(services);
             mounts = List.copyOf(mounts);
+        }
+
+        /** A task with the default resolver. */
+        public Task(
+                Map<String, Object> config,
+                String user,
+                String killSignal,
+                long shutdownDelayMs,
+                Restart restart,
+                Logs logs,
+                List<Artifact> artifacts,
+                List<Template> templates,
+                List<Service> services,
+                List<Mount> mounts,
+                String payloadFile) {
+            this(
+                    config,
+                    user,
+                    killSignal,
+                    shutdownDelayMs,
+                    restart,
+                    logs,
+                    artifacts,
+                    templates,
+                    services,
+                    mounts,
+                    payloadFile,
+                    Dns.NONE);
+        }
+    }
+
+    /** The resolver of a group's tasks; an empty list leaves the default. */
+    public record Dns(List<String> servers, List<String> searches, List<String> options) {
+        /** The default resolver. */
+        public static final Dns NONE = new Dns(List.of(), List.of(), List.of());
+
+        /** Takes copies. */
+        public Dns {
+            servers = List.copyOf(servers);
+            searches = List.copyOf(searches);
+            options = List.copyOf(options);
         }
     }
 

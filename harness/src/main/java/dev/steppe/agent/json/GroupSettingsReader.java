@@ -4,6 +4,7 @@ import dev.steppe.agent.json.GroupSettings.Artifact;
 import dev.steppe.agent.json.GroupSettings.Change;
 import dev.steppe.agent.json.GroupSettings.Check;
 import dev.steppe.agent.json.GroupSettings.CheckRestart;
+import dev.steppe.agent.json.GroupSettings.Dns;
 import dev.steppe.agent.json.GroupSettings.Effect;
 import dev.steppe.agent.json.GroupSettings.Logs;
 import dev.steppe.agent.json.GroupSettings.Mount;
@@ -98,8 +99,8 @@ public final class GroupSettingsReader {
         Restart restart = restart(fields.part("RestartPolicy"), defaultRestart(type));
         long shutdownDelayMs = fields.timeMs("ShutdownDelay", 0);
         List<Service> services = services(fields);
-        // Clients read nothing in these. Opening them names their fields in the findings, not only the blocks.
-        blocks(fields, "Networks");
+        Dns dns = dns(blocks(fields, "Networks"));
+        // Clients read nothing in it. Opening it names its fields in the findings, not only the block.
         fields.part("Scaling");
         finish(fields);
         TreeMap<String, GroupSettings.Task> tasks = new TreeMap<>();
@@ -109,7 +110,7 @@ public final class GroupSettingsReader {
             refuse(own, UNSUPPORTED_OF_TASK);
             refuseIdentities(own);
             own.part("Resources");
-            tasks.put(task, task(own, restart(own.part("RestartPolicy"), restart)));
+            tasks.put(task, task(own, restart(own.part("RestartPolicy"), restart), dns));
             finish(own);
         }
         return new GroupSettings(shutdownDelayMs, services, tasks);
@@ -153,7 +154,17 @@ public final class GroupSettingsReader {
         add(Severity.UNSUPPORTED, owner.pathOf(name), message);
     }
 
-    private GroupSettings.Task task(ObjectReader task, Restart restart) {
+    /** Only the first network counts, as for the scheduler. */
+    private static Dns dns(List<ObjectReader> networks) {
+        if (networks.isEmpty()) {
+            return Dns.NONE;
+        }
+        ObjectReader dns = networks.get(0).part("DNS");
+        return new Dns(
+                dns.texts("Servers", List.of()), dns.texts("Searches", List.of()), dns.texts("Options", List.of()));
+    }
+
+    private GroupSettings.Task task(ObjectReader task, Restart restart, Dns dns) {
         ObjectReader logs = task.part("LogConfig");
         long logMaxBytes = logs.flag("Disabled", false)
                 ? 0
@@ -174,7 +185,8 @@ public final class GroupSettingsReader {
                         .toList(),
                 services(task),
                 blocks(task, "VolumeMounts").stream().map(this::mount).toList(),
-                task.part("DispatchPayload").text("File", ""));
+                task.part("DispatchPayload").text("File", ""),
+                dns);
     }
 
     private Mount mount(ObjectReader mount) {

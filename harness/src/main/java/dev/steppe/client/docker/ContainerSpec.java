@@ -11,33 +11,27 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A task as the engine's API describes a container.
  *
- * @param image as the job names it
- * @param isPulled whether the image is fetched even if it is there
- * @param credentials for the image's registry; empty if none
+ * @param pull how the engine gets the image
  * @param body of the request that creates the container
  */
-record ContainerSpec(String image, boolean isPulled, SortedMap<String, String> credentials, Map<String, Object> body) {
-    /** What the engine keeps of the output while no client runs. */
-    private static final Map<String, Object> LOGS =
-            Map.of("Type", "json-file", "Config", Map.of("max-size", "20m", "max-file", "2"));
-
+record ContainerSpec(ImagePull pull, Map<String, Object> body) {
+    private static final int PORT_MAX = 65_535;
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long NANOS_PER_THOUSANDTH = 1_000_000;
 
     /** @param labels by which the driver finds the container again */
     static ContainerSpec of(TaskLaunch launch, DriverContext context, Map<String, String> labels) throws DriverFault {
         TaskOptions config = launch.config().unread();
-        String image = config.text("image");
-        boolean isPulled = config.flag("force_pull", false);
-        SortedMap<String, String> credentials = config.textMap("auth");
+        ImagePull pull = ImagePull.of(config);
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("Image", image);
+        body.put("Image", config.text("image"));
         put(body, "Entrypoint", config.texts("entrypoint"));
         put(body, "Cmd", command(config));
         put(body, "Hostname", config.text("hostname", ""));
@@ -61,8 +55,12 @@ record ContainerSpec(String image, boolean isPulled, SortedMap<String, String> c
             host.put("PortBindings", ports);
         }
         body.put("HostConfig", host);
+        Map<String, Object> endpoint = endpoint(config);
+        if (!endpoint.isEmpty()) {
+            body.put("NetworkingConfig", Map.of("EndpointsConfig", Map.of(network(config), endpoint)));
+        }
         config.refuseRest("docker");
-        return new ContainerSpec(image, isPulled, credentials, body);
+        return new ContainerSpec(pull, body);
     }
 
     /** The paths of the machine that the container mounts. */
@@ -80,10 +78,21 @@ record ContainerSpec(String image, boolean isPulled, SortedMap<String, String> c
         return sources;
     }
 
-    /** The image with its tag or digest. Without either, an engine would fetch all tags. */
-    String exactImage() {
-        boolean isExact = image.contains("@") || image.indexOf(':', image.lastIndexOf('/') + 1) >= 0;
-        return isExact ? image : image + ":latest";
+    /** The container's names and addresses in a network of the engine. */
+    private static Map<String, Object> endpoint(TaskOptions config) throws DriverFault {
+        Map<String, Object> addresses = new TreeMap<>();
+        put(addresses, "IPv4Address", config.text("ipv4_address", ""));
+        put(addresses, "IPv6Address", config.text("ipv6_address", ""));
+        Map<String, Object> endpoint = new TreeMap<>();
+        put(endpoint, "Aliases", config.texts("network_aliases"));
+        if (!addresses.isEmpty()) {
+            endpoint.put("IPAMConfig", addresses);
+        }
+        if (!endpoint.isEmpty() && List.of("bridge", "host", "none").contains(network(config))) {
+            throw DriverFault.lasting("network_aliases, ipv4_address and ipv6_address need a network that was created"
+                    + " in the engine; name it in network_mode");
+        }
+        return endpoint;
     }
 
     private static List<String> command(TaskOptions config) throws DriverFault {
@@ -105,7 +114,6 @@ record ContainerSpec(String image, boolean isPulled, SortedMap<String, String> c
     private static Map<String, Object> host(TaskLaunch launch, TaskOptions config, DriverContext context)
             throws DriverFault {
         Map<String, Object> host = new LinkedHashMap<>();
-        host.put("LogConfig", LOGS);
         host.put("Binds", binds(launch, config, context));
         HostConfigOptions others = new HostConfigOptions(launch, config, context);
         List<Map<String, Object>> mounts = new ArrayList<>(mounts(launch));
@@ -114,7 +122,6 @@ record ContainerSpec(String image, boolean isPulled, SortedMap<String, String> c
         others.addTo(host);
         host.put("NetworkMode", network(config));
         put(host, "ExtraHosts", config.texts("extra_hosts"));
-        put(host, "Dns", config.texts("dns_servers"));
         put(host, "CapDrop", config.texts("cap_drop"));
         host.put("ReadonlyRootfs", config.flag("readonly_rootfs", false));
         host.put("Init", config.flag("init", false));
@@ -194,20 +201,46 @@ record ContainerSpec(String image, boolean isPulled, SortedMap<String, String> c
         return binds;
     }
 
+    /** The ports inside the container by label. Leaves out values whose {@code ${…}} is not replaced yet. */
+    static Map<String, Integer> portMap(TaskOptions config) throws DriverFault {
+        Map<String, Integer> ports = new TreeMap<>();
+        for (Map.Entry<String, String> entry : config.textMap("port_map").entrySet()) {
+            if (!entry.getValue().contains("${")) {
+                ports.put(entry.getKey(), mappedPort(entry.getValue()));
+            }
+        }
+        return ports;
+    }
+
+    private static int mappedPort(String digits) throws DriverFault {
+        long port = TaskOptions.whole("port_map", digits);
+        if (port < 1 || port > PORT_MAX) {
+            throw DriverFault.lasting(
+                    "\"port_map\" in the task's config has the port " + port + "; use 1 to " + PORT_MAX);
+        }
+        return (int) port;
+    }
+
     /** The ports that the job publishes by their labels, for both protocols. */
     private static Map<String, Object> ports(TaskLaunch launch, TaskOptions config) throws DriverFault {
-        Map<String, Object> bindings = new TreeMap<>();
-        for (String label : config.texts("ports")) {
+        Map<String, String> mapped = config.textMap("port_map");
+        Set<String> labels = new TreeSet<>(config.texts("ports"));
+        labels.addAll(mapped.keySet());
+        Map<String, List<Map<String, String>>> bindings = new TreeMap<>();
+        for (String label : labels) {
             TaskLaunch.Port port = launch.ports().stream()
                     .filter(one -> one.label().equals(label))
                     .findFirst()
                     .orElseThrow(() -> DriverFault.lasting(
                             "the task publishes the port \"" + label + "\", which its group does not have"));
             Map<String, String> address = Map.of("HostIp", port.address(), "HostPort", Integer.toString(port.number()));
+            String mapping = mapped.get(label);
+            int inside = mapping == null ? port.to() : mappedPort(mapping);
             for (String protocol : List.of("/tcp", "/udp")) {
-                bindings.put(port.to() + protocol, List.of(address));
+                bindings.computeIfAbsent(inside + protocol, key -> new ArrayList<>())
+                        .add(address);
             }
         }
-        return bindings;
+        return new TreeMap<>(bindings);
     }
 }

@@ -13,24 +13,32 @@ import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskOptions;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
-import java.nio.charset.StandardCharsets;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Runs containers by the Docker Engine API. */
 public final class DockerDriver implements DriverValidator {
     private static final List<Path> SOCKETS =
             List.of(Path.of("/var/run/docker.sock"), Path.of("/run/podman/podman.sock"));
+    private static final System.Logger LOG = System.getLogger(DockerDriver.class.getName());
     private static final long ANSWER_MAX_MS = 120_000;
     private static final long PING_MAX_MS = 5_000;
+    /** Podman starts programs to find its version, which takes long on a busy machine. */
+    private static final long VERSION_MAX_MS = 20_000;
+
+    private static final long LIST_MAX_MS = 30_000;
+    /** After a ping has timed out, further pings fail at once for this long. */
+    private static final long PING_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final String CLIENT = "steppe.client";
     private static final String UNIX = "unix://";
     private static final DriverContext ALLOWS_ALL =
@@ -38,6 +46,10 @@ public final class DockerDriver implements DriverValidator {
 
     private @Nullable DriverContext context;
     private @Nullable ContainerWatch watch;
+    /** When the latest ping timed out; null if the engine has responded since. */
+    private volatile @Nullable Long hungAtNanos;
+    /** The version that the engine last reported; empty if it never did. */
+    private volatile String version = "";
 
     /** Found by {@link java.util.ServiceLoader}. */
     public DockerDriver() {
@@ -93,16 +105,61 @@ public final class DockerDriver implements DriverValidator {
     public DriverStatus status() {
         try {
             EngineClient engine = engine();
-            engine.ask(Request.get("/_ping"), PING_MAX_MS);
-            // Podman starts programs to answer this, which takes long on a busy machine.
-            JsonNode version = engine.ask(Request.get("/version"), ANSWER_MAX_MS);
+            ping(engine);
+            refreshVersion(engine);
             TreeMap<String, String> attributes = new TreeMap<>();
             attributes.put("driver.docker", "1");
-            attributes.put("driver.docker.version", version.path("Version").asText());
+            if (!version.isEmpty()) {
+                attributes.put("driver.docker.version", version);
+            }
+            if (context().isSet("allow_privileged")) {
+                attributes.put("driver.docker.privileged.enabled", "true");
+            }
+            if (context().isSet("allow_host_volumes")) {
+                attributes.put("driver.docker.volumes.enabled", "true");
+            }
             return DriverStatus.healthy("", attributes);
         } catch (IOException e) {
             return DriverStatus.absent("no container engine answers: " + e.getMessage());
         }
+    }
+
+    /** A starting client makes several calls in a row, and must not wait for a hanging engine in each. */
+    private void ping(EngineClient engine) throws IOException {
+        Long hungAt = hungAtNanos;
+        if (hungAt != null && System.nanoTime() - hungAt < PING_PAUSE_NANOS) {
+            throw new IOException("the engine hangs");
+        }
+        try {
+            engine.ask(Request.get("/_ping"), PING_MAX_MS, PING_MAX_MS);
+            hungAtNanos = null;
+        } catch (SocketTimeoutException e) {
+            if (hungAt == null) {
+                LOG.log(Level.WARNING, "no containers start until the container engine responds: {0}", e.getMessage());
+            }
+            hungAtNanos = System.nanoTime();
+            throw e;
+        }
+    }
+
+    private void refreshVersion(EngineClient engine) throws IOException {
+        try {
+            version = engine.ask(Request.get("/version"), VERSION_MAX_MS, VERSION_MAX_MS)
+                    .path("Version")
+                    .asText();
+        } catch (SocketTimeoutException e) {
+            LOG.log(Level.WARNING, "the container engine does not report its version: {0}", e.getMessage());
+        }
+    }
+
+    @Override
+    public boolean hasOwnDns() {
+        return true;
+    }
+
+    @Override
+    public Map<String, Integer> mappedPorts(TaskOptions config) throws DriverFault {
+        return ContainerSpec.portMap(config.unread());
     }
 
     @Override
@@ -152,20 +209,10 @@ public final class DockerDriver implements DriverValidator {
 
     @Override
     public List<String> validate(TaskLaunch launch) throws DriverFault {
-        ContainerSpec spec = ContainerSpec.of(launch, ALLOWS_ALL, Map.of());
-        List<String> warnings = new ArrayList<>();
-        if (!spec.isPulled()
-                && spec.exactImage().endsWith(":latest")
-                && !spec.image().endsWith("}")) {
-            warnings.add("the image \"" + spec.image() + "\" has the tag latest, which a node that has the image does"
-                    + " not pull again; set force_pull, or name a version");
-        }
-        for (TaskOptions logging : launch.config().unread().objects("logging")) {
-            if (logging.values().containsKey("config")) {
-                warnings.add("logging.config has no effect: the block logs says how much output is kept");
-            }
-        }
-        return warnings;
+        ContainerSpec.of(launch, ALLOWS_ALL, Map.of());
+        boolean isMapUnused =
+                !hasOwnNetwork(launch.config()) && !mappedPorts(launch.config()).isEmpty();
+        return isMapUnused ? List.of("port_map has no effect with the network_mode host") : List.of();
     }
 
     @Override
@@ -212,32 +259,37 @@ public final class DockerDriver implements DriverValidator {
 
     private static void create(EngineClient engine, String name, ContainerSpec spec) throws IOException {
         Request create = Request.post("/containers/create?name=" + name, spec.body());
-        if (spec.isPulled()) {
-            pull(engine, spec);
+        ImagePull pull = spec.pull();
+        IOException pullFailure = null;
+        if (pull.isRepeated()) {
+            try {
+                pull.run(engine);
+            } catch (IOException e) {
+                if (pull.isForced()) {
+                    throw e;
+                }
+                pullFailure = e; // The image may have been built on this machine, or its registry may be down.
+            }
         }
         try {
             engine.ask(create, ANSWER_MAX_MS);
         } catch (Refused e) {
-            if (e.status() != HttpURLConnection.HTTP_NOT_FOUND || spec.isPulled()) {
+            if (e.status() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;
+            } else if (pull.isRepeated()) {
+                throw pullFailure == null ? e : pullFailure;
             }
-            pull(engine, spec);
+            pull.run(engine);
             engine.ask(create, ANSWER_MAX_MS);
         }
-    }
-
-    private static void pull(EngineClient engine, ContainerSpec spec) throws IOException {
-        String path = "/images/create?fromImage=" + EngineClient.encoded(spec.exactImage());
-        Map<String, String> headers = new TreeMap<>();
-        if (!spec.credentials().isEmpty()) {
-            Map<String, String> registry = new TreeMap<>(spec.credentials());
-            registry.put("serveraddress", registry.getOrDefault("server_address", ""));
-            registry.remove("server_address");
-            String json = EngineClient.JSON.writeValueAsString(registry);
-            headers.put(
-                    "X-Registry-Auth", Base64.getUrlEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8)));
+        if (pullFailure != null) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} runs the local copy of {1}, since the pull failed: {2}",
+                    name,
+                    pull.image(),
+                    pullFailure.getMessage());
         }
-        engine.ask(new Request("POST", path, null, headers), ANSWER_MAX_MS);
     }
 
     /** Null if there is no such container. */
@@ -279,9 +331,12 @@ public final class DockerDriver implements DriverValidator {
     public Map<String, String> handles() throws DriverFault {
         Map<String, String> handles = new TreeMap<>();
         try {
+            if (hungAtNanos != null) {
+                ping(engine());
+            }
             String filters = EngineClient.JSON.writeValueAsString(Map.of("label", List.of(CLIENT + "=" + owner())));
             Request list = Request.get("/containers/json?all=true&filters=" + EngineClient.encoded(filters));
-            for (JsonNode one : engine().ask(list, ANSWER_MAX_MS)) {
+            for (JsonNode one : engine().ask(list, LIST_MAX_MS)) {
                 handles.put(
                         one.path("Labels").path(ContainerWatch.RUN).asText(),
                         one.path("Id").asText());

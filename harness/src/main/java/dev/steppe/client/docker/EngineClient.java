@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
@@ -15,6 +16,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +101,13 @@ final class EngineClient {
     }
 
     /** The answer as JSON; missing if it is empty. Of a stream of values, the last. */
-    JsonNode ask(Request request, long timeoutMs) throws IOException {
+    JsonNode ask(Request request, long silenceMaxMs) throws IOException {
+        return ask(request, silenceMaxMs, Long.MAX_VALUE);
+    }
+
+    /** The same with a limit on the whole response. Past either limit, throws {@link SocketTimeoutException}. */
+    JsonNode ask(Request request, long silenceMaxMs, long totalMaxMs) throws IOException {
+        long startNanos = System.nanoTime();
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         ResponseDecoder decoder = new ResponseDecoder(bytes -> {
             if (whole.size() + bytes.remaining() > ANSWER_MAX_BYTES) {
@@ -115,8 +123,12 @@ final class EngineClient {
             channel.register(selector, SelectionKey.OP_READ);
             ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
             while (!decoder.isComplete()) {
-                if (selector.select(timeoutMs) == 0) {
-                    throw new IOException("the engine has not answered for " + timeoutMs + " ms");
+                long leftMs = totalMaxMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                if (leftMs <= 0 || selector.select(Math.min(silenceMaxMs, leftMs)) == 0) {
+                    throw new SocketTimeoutException(
+                            leftMs <= silenceMaxMs
+                                    ? "the engine has not finished within " + totalMaxMs + " ms"
+                                    : "the engine has not answered for " + silenceMaxMs + " ms");
                 }
                 selector.selectedKeys().clear();
                 int count = channel.read(buffer.clear());

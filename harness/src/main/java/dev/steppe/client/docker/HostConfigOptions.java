@@ -31,6 +31,30 @@ final class HostConfigOptions {
             "SETUID",
             "SYS_CHROOT");
 
+    /**
+     * Runtimes, log drivers and log options that need no consent. Others can reach files and sockets of the machine.
+     */
+    private static final Set<String> SAFE_RUNTIMES = Set.of("", "crun", "nvidia", "runc");
+
+    private static final Set<String> SAFE_LOG_DRIVERS = Set.of("journald", "json-file", "local");
+    private static final Set<String> SAFE_LOG_OPTIONS = Set.of(
+            "compress",
+            "env",
+            "env-regex",
+            "labels",
+            "labels-regex",
+            "max-buffer-size",
+            "max-file",
+            "max-size",
+            "mode",
+            "tag");
+
+    /** What the engine keeps of the output while no client runs. */
+    private static final Map<String, String> LOG_LIMITS = Map.of("max-size", "20m", "max-file", "2");
+
+    private static final List<String> PROPAGATIONS =
+            List.of("private", "rprivate", "shared", "rshared", "slave", "rslave");
+
     private final TaskLaunch launch;
     private final TaskOptions config;
     private final DriverContext context;
@@ -43,8 +67,11 @@ final class HostConfigOptions {
 
     /** Adds what the task says. */
     void addTo(Map<String, Object> host) throws DriverFault {
-        put(host, "DnsSearch", config.texts("dns_search_domains"));
-        put(host, "DnsOptions", config.texts("dns_options"));
+        // Podman refuses a resolver for a container without a network.
+        TaskLaunch.Dns dns = ContainerSpec.network(config).equals("none") ? TaskLaunch.Dns.NONE : launch.dns();
+        put(host, "Dns", textsOr("dns_servers", dns.servers()));
+        put(host, "DnsSearch", textsOr("dns_search_domains", dns.searches()));
+        put(host, "DnsOptions", textsOr("dns_options", dns.options()));
         put(host, "GroupAdd", config.texts("group_add"));
         put(host, "Sysctls", config.textMap("sysctl"));
         put(host, "ShmSize", config.number("shm_size"));
@@ -55,7 +82,16 @@ final class HostConfigOptions {
         put(host, "SecurityOpt", permitted("security_opt", config.texts("security_opt")));
         put(host, "IpcMode", permitted("ipc_mode", config.text("ipc_mode", "")));
         put(host, "PidMode", permitted("pid_mode", config.text("pid_mode", "")));
-        refuseLogging();
+        put(host, "UsernsMode", permitted("userns_mode", config.text("userns_mode", "")));
+        put(host, "UTSMode", permitted("uts_mode", config.text("uts_mode", "")));
+        String runtime = config.text("runtime", "");
+        put(host, "Runtime", SAFE_RUNTIMES.contains(runtime) ? runtime : permitted("runtime", runtime));
+        put(host, "LogConfig", logging());
+    }
+
+    private List<String> textsOr(String option, List<String> ofGroup) throws DriverFault {
+        List<String> own = config.texts(option);
+        return own.isEmpty() ? ofGroup : own;
     }
 
     private static void put(Map<String, Object> host, String name, Object value) {
@@ -119,15 +155,26 @@ final class HostConfigOptions {
         return permitted("devices", devices);
     }
 
-    /** The client reads the output of containers, and {@code LogConfig} says how much of it is kept. */
-    private void refuseLogging() throws DriverFault {
+    /** The engine's log driver. The client copies the output from there, so the engine must be able to read it back. */
+    private Map<String, Object> logging() throws DriverFault {
+        String type = "json-file";
+        Map<String, String> options = new TreeMap<>();
         for (TaskOptions logging : config.objects("logging")) {
-            String type = logging.text("type", logging.text("driver", "json-file"));
-            if (!type.equals("json-file")) {
-                throw DriverFault.lasting("the output of a container cannot go to \"" + type
-                        + "\", since the client keeps it; remove the option \"logging\"");
-            }
+            type = logging.text("type", logging.text("driver", type));
+            options.putAll(logging.textMap("config"));
+            logging.refuseRest("docker");
         }
+        if (type.equals("none") || type.startsWith("passthrough") || options.containsKey("cache-disabled")) {
+            throw DriverFault.lasting("with this \"logging\" the client could not read the container's output; remove"
+                    + " it, and set logs { disabled = true } to keep none");
+        }
+        if (!SAFE_LOG_DRIVERS.contains(type) || !SAFE_LOG_OPTIONS.containsAll(options.keySet())) {
+            permitted("logging", type);
+        }
+        if (type.equals("json-file")) {
+            LOG_LIMITS.forEach(options::putIfAbsent);
+        }
+        return Map.of("Type", type, "Config", options);
     }
 
     /** The mounts of the job's {@code config}, besides the volumes of its group. */
@@ -144,10 +191,12 @@ final class HostConfigOptions {
             one.put("ReadOnly", mount.flag("readonly", false));
             if (type.equals("bind")) {
                 one.put("Source", hostPath(launch, context, source).toString());
+                put(one, "BindOptions", bindOptions(mount));
             } else if (type.equals("tmpfs")) {
                 one.put("TmpfsOptions", tmpfs(mount));
             } else if (type.equals("volume") && context.isSet("allow_host_volumes")) {
                 one.put("Source", source);
+                put(one, "VolumeOptions", volumeOptions(mount));
             } else {
                 throw DriverFault.lasting("the mount at " + mount.text("target") + " has the type \"" + type
                         + "\"; this node knows bind and tmpfs, and volume if its operator sets allow_host_volumes");
@@ -156,6 +205,35 @@ final class HostConfigOptions {
             mounts.add(one);
         }
         return mounts;
+    }
+
+    private static Map<String, Object> bindOptions(TaskOptions mount) throws DriverFault {
+        Map<String, Object> options = new TreeMap<>();
+        for (TaskOptions block : mount.objects("bind_options")) {
+            String propagation = block.text("propagation", "rprivate");
+            if (!PROPAGATIONS.contains(propagation)) {
+                throw DriverFault.lasting("a mount has the propagation \"" + propagation + "\"; use one of "
+                        + String.join(", ", PROPAGATIONS));
+            }
+            options.put("Propagation", propagation);
+            block.refuseRest("docker");
+        }
+        return options;
+    }
+
+    private static Map<String, Object> volumeOptions(TaskOptions mount) throws DriverFault {
+        Map<String, Object> options = new TreeMap<>();
+        for (TaskOptions block : mount.objects("volume_options")) {
+            options.put("NoCopy", block.flag("no_copy", false));
+            put(options, "Labels", block.textMap("labels"));
+            for (TaskOptions driver : block.objects("driver_config")) {
+                options.put(
+                        "DriverConfig", Map.of("Name", driver.text("name", ""), "Options", driver.textMap("options")));
+                driver.refuseRest("docker");
+            }
+            block.refuseRest("docker");
+        }
+        return options;
     }
 
     private static Map<String, Object> tmpfs(TaskOptions mount) throws DriverFault {

@@ -58,6 +58,19 @@ public interface TaskDriver extends AutoCloseable {
         return false;
     }
 
+    /**
+     * The ports in the task's own network that this config assigns to labels, in place of those of the group. The
+     * config may still contain {@code ${…}}.
+     */
+    default Map<String, Integer> mappedPorts(TaskOptions config) throws DriverFault {
+        return Map.of();
+    }
+
+    /** Whether tasks get the {@link TaskLaunch#dns}. A job that sets it gets a warning if not. */
+    default boolean hasOwnDns() {
+        return false;
+    }
+
     /** Whether tasks get the {@link TaskLaunch#mounts}. A job that wants some is refused if not. */
     default boolean hasMounts() {
         return false;

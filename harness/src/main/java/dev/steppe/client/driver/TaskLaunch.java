@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param devices devices of the machine that belong to the task
  * @param mounts files of the machine that the task sees among its own
  * @param limits how much of the machine it may use
+ * @param dns the resolver that its group sets
  */
 public record TaskLaunch(
         String runId,
@@ -32,13 +33,30 @@ public record TaskLaunch(
         List<Port> ports,
         List<Device> devices,
         List<Mount> mounts,
-        TaskLimits limits) {
+        TaskLimits limits,
+        Dns dns) {
     /** Takes copies. */
     public TaskLaunch {
         env = Collections.unmodifiableSortedMap(new TreeMap<>(env));
         ports = List.copyOf(ports);
         devices = List.copyOf(devices);
         mounts = List.copyOf(mounts);
+    }
+
+    /** A task with the default resolver. */
+    public TaskLaunch(
+            String runId,
+            String allocationId,
+            String task,
+            String user,
+            TaskOptions config,
+            SortedMap<String, String> env,
+            Directories directories,
+            List<Port> ports,
+            List<Device> devices,
+            List<Mount> mounts,
+            TaskLimits limits) {
+        this(runId, allocationId, task, user, config, env, directories, ports, devices, mounts, limits, Dns.NONE);
     }
 
     /** A task without mounts. */
@@ -78,6 +96,19 @@ public record TaskLaunch(
         /** Files that nobody keeps. */
         public Path tmp() {
             return task.resolve("tmp");
+        }
+    }
+
+    /** The lines of a {@code resolv.conf}; an empty list leaves the default. */
+    public record Dns(List<String> servers, List<String> searches, List<String> options) {
+        /** The default resolver. */
+        public static final Dns NONE = new Dns(List.of(), List.of(), List.of());
+
+        /** Takes copies. */
+        public Dns {
+            servers = List.copyOf(servers);
+            searches = List.copyOf(searches);
+            options = List.copyOf(options);
         }
     }
 

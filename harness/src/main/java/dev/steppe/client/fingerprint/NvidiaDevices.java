@@ -2,6 +2,8 @@ package dev.steppe.client.fingerprint;
 
 import dev.steppe.model.node.DeviceGroup;
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,12 +13,17 @@ import java.util.concurrent.TimeUnit;
 
 /** The GPUs that {@code nvidia-smi} lists, one group for each model. */
 final class NvidiaDevices {
-    private static final long ANSWER_MAX_S = 20;
+    private static final System.Logger LOG = System.getLogger(NvidiaDevices.class.getName());
+    private static final long TIMEOUT_MS = 20_000;
 
     private NvidiaDevices() {}
 
-    /** @param program {@code nvidia-smi}; no devices if it is not there or fails */
+    /** @param program {@code nvidia-smi}; no devices if it is not there, fails or hangs */
     static List<DeviceGroup> listedBy(String program) {
+        return listedBy(program, TIMEOUT_MS);
+    }
+
+    static List<DeviceGroup> listedBy(String program, long timeoutMs) {
         String[] command = {
             program, "--query-gpu=uuid,name,memory.total,driver_version", "--format=csv,noheader,nounits"
         };
@@ -25,9 +32,20 @@ final class NvidiaDevices {
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             process.getOutputStream().close();
-            String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            boolean isAnswered = process.waitFor(ANSWER_MAX_S, TimeUnit.SECONDS) && process.exitValue() == 0;
-            return isAnswered ? groups(answer) : List.of();
+            // The pipe holds the lines of hundreds of GPUs, so the program can end before any is read.
+            try (InputStream output = process.getInputStream()) {
+                if (!process.waitFor(timeoutMs, TimeUnit.MILLISECONDS)) {
+                    LOG.log(
+                            Level.WARNING,
+                            program + " has not ended within " + timeoutMs + " ms; the node has no GPUs until it does");
+                    process.descendants().forEach(ProcessHandle::destroyForcibly);
+                    process.destroyForcibly();
+                    return List.of();
+                }
+                // Not to the end of the stream, which a child of the program may hold open.
+                String lines = new String(output.readNBytes(output.available()), StandardCharsets.UTF_8);
+                return process.exitValue() == 0 ? groups(lines) : List.of();
+            }
         } catch (IOException absent) {
             return List.of();
         } catch (InterruptedException e) {

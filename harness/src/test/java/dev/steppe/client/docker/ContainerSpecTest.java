@@ -21,6 +21,10 @@ final class ContainerSpecTest {
     private static final Path TASK = Path.of("/srv/task");
 
     private static Map<?, ?> host(Map<String, Object> config, String... allowed) throws DriverFault {
+        return (Map<?, ?>) body(config, allowed).get("HostConfig");
+    }
+
+    private static Map<String, Object> body(Map<String, Object> config, String... allowed) throws DriverFault {
         Map<String, Object> whole = new TreeMap<>(config);
         whole.put("image", "busybox");
         TaskLaunch launch = new TaskLaunch(
@@ -31,14 +35,15 @@ final class ContainerSpecTest {
                 TaskOptions.of(whole),
                 Collections.emptySortedMap(),
                 new TaskLaunch.Directories(TASK, Path.of("/srv/alloc"), TASK, TASK),
-                List.of(),
+                List.of(new TaskLaunch.Port("http", "127.0.0.1", 20_000, 20_000)),
                 List.of(),
                 List.of(new TaskLaunch.Mount(Path.of("/data"), "local/data", true)),
-                new TaskLimits(100, 100, List.of(), 1 << 20, 0));
+                new TaskLimits(100, 100, List.of(), 1 << 20, 0),
+                new TaskLaunch.Dns(List.of("192.0.2.1"), List.of("example.com"), List.of()));
         Map<String, String> options = new TreeMap<>();
         List.of(allowed).forEach(option -> options.put(option, "true"));
         ContainerSpec spec = ContainerSpec.of(launch, new DriverContext(TASK, options), Map.of());
-        return (Map<?, ?>) spec.body().get("HostConfig");
+        return spec.body();
     }
 
     private static void assertRefused(String sentence, Map<String, Object> config) {
@@ -87,6 +92,59 @@ final class ContainerSpecTest {
     }
 
     @Test
+    void dnsOptionsOfTheTaskReplaceThoseOfTheGroup() throws DriverFault {
+        assertEquals(List.of("192.0.2.1"), host(Map.of()).get("Dns"));
+        Map<?, ?> host = host(Map.of("dns_servers", List.of("192.0.2.2")));
+        assertEquals(List.of("192.0.2.2"), host.get("Dns"));
+        assertEquals(List.of("example.com"), host.get("DnsSearch"));
+        assertEquals(null, host(Map.of("network_mode", "none")).get("Dns"));
+    }
+
+    @Test
+    void portMapPublishesItsLabels() throws DriverFault {
+        Object address = List.of(Map.of("HostIp", "127.0.0.1", "HostPort", "20000"));
+        assertEquals(
+                Map.of("80/tcp", address, "80/udp", address),
+                host(Map.of("port_map", List.of(Map.of("http", 80)))).get("PortBindings"));
+        assertRefused("use 1 to 65535", Map.of("port_map", Map.of("http", 65_536)));
+        assertRefused("its group does not have", Map.of("port_map", Map.of("db", 80)));
+    }
+
+    @Test
+    void loggingSelectsTheLogDriver() throws DriverFault {
+        assertEquals(
+                Map.of("Type", "journald", "Config", Map.of("tag", "web")),
+                host(Map.of("logging", Map.of("type", "journald", "config", Map.of("tag", "web"))))
+                        .get("LogConfig"));
+        assertEquals(
+                Map.of("Type", "json-file", "Config", Map.of("max-size", "1m", "max-file", "2")),
+                host(Map.of("logging", Map.of("config", Map.of("max-size", "1m"))))
+                        .get("LogConfig"));
+        assertRefused("could not read", Map.of("logging", Map.of("type", "none")));
+    }
+
+    @Test
+    void addressesNeedANetworkOfTheEngine() throws DriverFault {
+        Object endpoint = Map.of("IPAMConfig", Map.of("IPv4Address", "192.0.2.7"));
+        assertEquals(
+                Map.of("EndpointsConfig", Map.of("shop", endpoint)),
+                body(Map.of("network_mode", "shop", "ipv4_address", "192.0.2.7"))
+                        .get("NetworkingConfig"));
+        assertRefused("name it in network_mode", Map.of("network_aliases", List.of("db")));
+    }
+
+    @Test
+    void mountsHaveTheOptionsOfTheirType() throws DriverFault {
+        Object bind = Map.of(
+                "type", "bind", "source", "local", "target", "/a", "bind_options", Map.of("propagation", "rslave"));
+        Object volume = Map.of("source", "data", "target", "/b", "volume_options", Map.of("no_copy", true));
+        List<?> mounts = (List<?>) host(Map.of("mount", List.of(bind, volume)), "allow_host_volumes")
+                .get("Mounts");
+        assertEquals(Map.of("Propagation", "rslave"), ((Map<?, ?>) mounts.get(1)).get("BindOptions"));
+        assertEquals(Map.of("NoCopy", true), ((Map<?, ?>) mounts.get(2)).get("VolumeOptions"));
+    }
+
+    @Test
     void rightsOnTheMachineNeedItsOperator() throws DriverFault {
         Map<String, Object> device = Map.of("devices", List.of(Map.of("host_path", "/dev/fuse")));
         assertRefused("\"devices\" gives a container rights", device);
@@ -95,7 +153,10 @@ final class ContainerSpecTest {
         Map<String, Object> etc = Map.of("type", "bind", "source", "/etc", "target", "/x");
         assertRefused("outside of the task's directory", Map.of("mount", List.of(etc)));
         assertEquals(1, ((List<?>) host(device, "allow_privileged").get("Devices")).size());
-        assertRefused("cannot go to \"syslog\"", Map.of("logging", List.of(Map.of("type", "syslog"))));
+        assertRefused("\"logging\" gives", Map.of("logging", Map.of("type", "syslog")));
+        assertRefused("\"logging\" gives", Map.of("logging", Map.of("config", Map.of("path", "/srv/a"))));
+        assertRefused("\"runtime\" gives", Map.of("runtime", "other"));
+        assertRefused("\"userns_mode\" gives", Map.of("userns_mode", "host"));
         assertRefused("must be a whole number", Map.of("shm_size", "64m"));
     }
 }
