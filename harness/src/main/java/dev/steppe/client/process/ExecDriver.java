@@ -38,7 +38,8 @@ public final class ExecDriver extends ProcessDriver {
         List<String> command = new ArrayList<>(List.of(config.text("command")));
         command.addAll(config.texts("args"));
         boolean isCpuHard = config.flag("cpu_hard_limit", false);
+        String workDir = workDir(config);
         config.refuseRest(name());
-        return new Invocation(command, true, isCpuHard);
+        return new Invocation(command, true, isCpuHard, workDir);
     }
 }

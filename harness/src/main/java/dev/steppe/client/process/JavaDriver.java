@@ -88,7 +88,8 @@ public final class JavaDriver extends ProcessDriver {
         command.addAll(jar.isEmpty() ? List.of(mainClass) : List.of("-jar", jar));
         command.addAll(config.texts("args"));
         boolean isCpuHard = config.flag("cpu_hard_limit", false);
+        String workDir = workDir(config);
         config.refuseRest(name());
-        return new Invocation(command, true, isCpuHard);
+        return new Invocation(command, true, isCpuHard, workDir);
     }
 }

@@ -41,8 +41,19 @@ abstract class ProcessDriver implements DriverValidator {
      * @param command its first word may be a name to be looked up
      * @param isLimited whether the task has the limits of its launch
      * @param isCpuHard whether idle processors are of no use to it
+     * @param workDir where it starts; empty = in its directory
      */
-    record Invocation(List<String> command, boolean isLimited, boolean isCpuHard) {}
+    record Invocation(List<String> command, boolean isLimited, boolean isCpuHard, String workDir) {}
+
+    /** The option {@code work_dir}: an absolute path, or empty. */
+    static String workDir(TaskOptions config) throws DriverFault {
+        String path = config.text("work_dir", "");
+        if (!path.isEmpty() && (!path.startsWith("/") || path.indexOf('\0') >= 0)) {
+            throw DriverFault.lasting(
+                    "\"work_dir\" in the task's config must be an absolute path, not \"" + path + "\"");
+        }
+        return path;
+    }
 
     @Override
     public final void open(DriverContext given) {
@@ -151,7 +162,9 @@ abstract class ProcessDriver implements DriverValidator {
             List<String> command = Programs.resolved(how.command(), launch);
             List<Path> inGroups =
                     groups().create(launch.runId(), how.isLimited() ? launch.limits() : null, how.isCpuHard());
-            return new ProcessTask(starter.start(withLogin(launch, user), user, inGroups, command), starter, groups());
+            Path workDir = launch.directories().task().resolve(how.workDir());
+            return new ProcessTask(
+                    starter.start(withLogin(launch, user), user, inGroups, command, workDir), starter, groups());
         } catch (IOException e) {
             throw DriverFault.passing("the task could not be set up: " + e);
         }

@@ -51,7 +51,8 @@ public final class RawExecDriver extends ProcessDriver {
     Invocation invocation(TaskOptions config) throws DriverFault {
         List<String> command = new ArrayList<>(List.of(config.text("command")));
         command.addAll(config.texts("args"));
+        String workDir = workDir(config);
         config.refuseRest(name());
-        return new Invocation(command, false, false);
+        return new Invocation(command, false, false, workDir);
     }
 }

@@ -83,12 +83,12 @@ final class TaskShim {
      * @param user empty = this process's
      * @param inGroups control groups that it joins
      */
-    Run start(TaskLaunch launch, String user, List<Path> inGroups, List<String> command) throws DriverFault {
+    Run start(TaskLaunch launch, String user, List<Path> inGroups, List<String> command, Path workDir)
+            throws DriverFault {
         try {
             RunFiles files = new RunFiles(directory, launch.runId());
             if (!files.isClaimed()) {
-                files.writeEnvironment(
-                        user, TaskEnvironment.commands(launch.directories().task(), launch.env()));
+                files.writeEnvironment(user, TaskEnvironment.commands(workDir, launch.env()));
                 if (!launch.mounts().isEmpty()) {
                     Files.writeString(files.volumes(), VolumeMounts.commands(launch));
                 }
