@@ -28,7 +28,7 @@ final class ArchitectureTest {
                     client.driver    | IO |
                     client.files     | IO |
                     client.process   | IO | client.driver client.files
-                    client.docker    | IO | client.driver client.files
+                    client.docker    | IO | client.driver client.files text
                     client.artifact  | IO | client.files
                     client.fingerprint | IO | client.driver
                     client.template  | IO | budget

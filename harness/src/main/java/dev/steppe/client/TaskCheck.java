@@ -139,6 +139,12 @@ final class TaskCheck {
     }
 
     private void config(Task task, GroupSettings.Task settings, DriverValidator driver, Findings findings) {
+        if (!driver.hasOwnDns() && !settings.dns().equals(GroupSettings.Dns.NONE)) {
+            findings.add(
+                    Severity.IGNORED,
+                    "Driver",
+                    "is " + driver.name() + ", whose tasks use the node's resolver: network.dns has no effect on them");
+        }
         try {
             driver.validate(launch(task, settings))
                     .forEach(warning -> findings.add(Severity.IGNORED, "Config", ": " + warning));

@@ -57,7 +57,7 @@ final class JobCheckTest {
             UNSUPPORTED | network.mode | network { mode = "bridge" } | ''
             UNSUPPORTED | port.host_network | network {; port "a" { host_network = "vpn" }; } | ''
             UNSUPPORTED | no CSI | volume "v" {; type = "csi"; source = "v"; } | ''
-            UNSUPPORTED | no option "work_dir" | '' | driver = "exec"; config {; command = "a"; work_dir = "/"; }
+            UNSUPPORTED | must be an absolute path | '' | driver = "exec"; config {; command = "a"; work_dir = "a"; }
             UNSUPPORTED | lacks "command" | '' | driver = "raw_exec"
             UNSUPPORTED | either "jar_path" or "class" | '' | driver = "java"
             UNSUPPORTED | nothing as root | '' | user = "root"
@@ -74,7 +74,7 @@ final class JobCheckTest {
             IGNORED     | service.tags (Services[0].Tags) has no effect | service { tags = ["a"] } | ''
             IGNORED     | check.address_mode | service {; port = "80"; check {; type = "tcp"; address_mode = "driver"; }; } | ''
             IGNORED     | header.Connection | service {; port = "80"; check {; type = "http"; header { Connection = ["a"] }; }; } | ''
-            IGNORED     | network.dns (Networks[0].DNS) has no effect | network {; dns { servers = ["192.0.2.1"] }; } | ''
+            IGNORED     | network.dns has no effect | network {; dns { servers = ["192.0.2.1"] }; } | driver = "exec"; config { command = "a" }
             IGNORED     | ephemeral_disk.sticky | ephemeral_disk { sticky = true } | ''
             IGNORED     | update.stagger | update { stagger = "1s" } | ''
             IGNORED     | migrate.min_healthy_time | migrate { min_healthy_time = "1s" } | ''
@@ -89,7 +89,7 @@ final class JobCheckTest {
             IGNORED     | api.sock | '' | env { A = "unix://${NOMAD_SECRETS_DIR}/api.sock" }
             IGNORED     | looks up services | '' | env { A = "db.service.consul" }
             IGNORED     | the task names /local | '' | env { A = "/local/a" }
-            IGNORED     | tag latest | '' | driver = "docker"; config { image = "localhost:5000/a" }
+            IGNORED     | port_map has no effect | network {; port "a" {}; } | driver = "docker"; config {; image = "a"; network_mode = "host"; port_map { a = 80 }; }
             IGNORED     | only be checked on a node | '' | driver = "docker"; config {; image = "a:1"; shm_size = "${meta.shm}"; }
             """)
     void namesTheField(Severity severity, String expected, String group, String task) {
@@ -112,6 +112,8 @@ final class JobCheckTest {
             '' | template {; destination = "${NOMAD_ALLOC_DIR}/a"; uid = 0; gid = 0; }; template { destination = "/local/a" }
             '' | driver = "docker"; user = "app"; config { image = "a:1" }
             '' | artifact {; source = "https://a:${meta.password}@example.com/a?key=${meta.key}"; destination = "../alloc"; }
+            network {; dns { servers = ["192.0.2.1"] }; } | driver = "docker"; config { image = "localhost:5000/a" }
+            network {; port "a" {}; } | driver = "docker"; config {; image = "a"; port_map { a = 80 }; logging { type = "journald" }; }
             '' | driver = "plugin"; config { anything = 1 }
             '' | driver = "docker"; config {; image = "a:1"; privileged = true; volumes = ["/etc:/etc"]; }
             '' | artifact {; source = "https://${meta.host}/${attr.cpu.arch}.zip"; options { checksum = "sha256:${meta.sum}" }; }

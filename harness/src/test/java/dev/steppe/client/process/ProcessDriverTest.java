@@ -126,6 +126,16 @@ final class ProcessDriverTest {
     }
 
     @Test
+    void aTaskStartsInItsWorkDir() throws Exception {
+        try (RawExecDriver driver = opened(new RawExecDriver())) {
+            RunningTask task = driver.start(launch("pwd", "", 0, Map.of("command", "pwd", "work_dir", "/usr")));
+            assertEquals(0, exit(task).exitCode());
+            assertEquals("/usr\n", Files.readString(scratch.resolve("pwd/stdout")));
+            task.remove();
+        }
+    }
+
+    @Test
     void javaRunsAClass() throws Exception {
         Path source = Files.writeString(scratch.resolve("Hello.java"), """
                 class Hello { public static void main(String[] args) { System.exit(args.length); } }
