@@ -65,7 +65,10 @@ final class ServerWiring {
     private static final int MAILS_MAX = 65_536;
     private static final int VIEWS_MAX = 4_096;
     private static final int LEADER_PROPOSALS_MAX = 4_096;
-    private static final long TICKET_BASE_MAX = 1_000_000_000;
+    /** Tickets begin at a random number of nine digits, which nobody takes for the short id of a row. */
+    private static final long TICKET_BASE_MIN = 100_000_000;
+
+    private static final long TICKET_BASE_RANGE = 800_000_000;
     private static final String ARCHIVE_FOLDER = "archive";
     private static final String NO_WATCHER =
             "no rollout watcher is on the class path of this server: a multi-region job"
@@ -158,7 +161,7 @@ final class ServerWiring {
         RolloutWatcherProvider provider = WatcherProviders.choose(WatcherProviders.installed(), config.watcherName());
         FederationState state =
                 new FederationState(FederationState.Timing.DEFAULT, directory(), provider == null ? NO_WATCHER : "");
-        state.numberTicketsAbove(world.entropy().get().nextBelow(TICKET_BASE_MAX));
+        state.numberTicketsAbove(TICKET_BASE_MIN + world.entropy().get().nextBelow(TICKET_BASE_RANGE));
         FederationTasks federation =
                 new FederationTasks(config.region(), raft, state, proposals, leaderInbox, published);
         ApplierAgent applier = new ApplierAgent(
