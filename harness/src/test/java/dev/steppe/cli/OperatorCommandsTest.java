@@ -89,7 +89,6 @@ final class OperatorCommandsTest {
                         .toURI());
     }
 
-    /** The file has each command, what it prints, and its exit code. */
     @Test
     void statusShowsWhateverAnIdNames() throws Exception {
         String address = agent.addresses().get("east");
@@ -104,6 +103,7 @@ final class OperatorCommandsTest {
         assertEquals(0, listed.exitCode(), listed.err());
     }
 
+    /** The file has each command, what it prints, and its exit code. */
     @Test
     void printsWhatTheTranscriptSays() throws Exception {
         String expected = Files.readString(file("operator.txt"), StandardCharsets.UTF_8);

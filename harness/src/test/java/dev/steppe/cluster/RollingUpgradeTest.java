@@ -41,7 +41,7 @@ final class RollingUpgradeTest {
             servers.awaitAcknowledged(21, "of one new and two old servers");
             servers.replace(2, present);
             servers.awaitAcknowledged(21, "of two new servers and an old one");
-            assertEquals("level " + level, servers.ask(1, "level"));
+            servers.await(() -> servers.ask(1, "level").equals("level " + level), "server 1 to be at the old level");
             servers.replace(3, present);
             servers.await(
                     () -> servers.ask(3, "level").equals("level " + ApplyRule.NEWEST_LEVEL),
