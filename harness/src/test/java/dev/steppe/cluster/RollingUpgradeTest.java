@@ -1,6 +1,5 @@
 package dev.steppe.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.steppe.model.config.ApplyRule;
