@@ -28,6 +28,7 @@ abstract class ProcessDriver implements DriverValidator {
     private @Nullable ControlGroups groups;
     private @Nullable ProcessSupervisor supervisor;
     private @Nullable TaskShim shim;
+    private @Nullable TaskEntry entry;
 
     /** How a task with this config is run; refuses what cannot work on any node. */
     abstract Invocation invocation(TaskOptions config) throws DriverFault;
@@ -84,6 +85,7 @@ abstract class ProcessDriver implements DriverValidator {
         if (known == null) {
             groups().retain(RunFiles.started(context().directory()));
             supervisor = new ProcessSupervisor(context().directory(), groups());
+            entry = new TaskEntry(context().directory());
             known = TaskShim.in(context().directory(), groups(), supervisor);
             shim = known;
         }
@@ -163,8 +165,8 @@ abstract class ProcessDriver implements DriverValidator {
             List<Path> inGroups =
                     groups().create(launch.runId(), how.isLimited() ? launch.limits() : null, how.isCpuHard());
             Path workDir = launch.directories().task().resolve(how.workDir());
-            return new ProcessTask(
-                    starter.start(withLogin(launch, user), user, inGroups, command, workDir), starter, groups());
+            EntryCommand entering = opened(entry).prepare(withLogin(launch, user), user, inGroups, command, workDir);
+            return new ProcessTask(starter.start(launch, entering), starter, opened(entry), groups());
         } catch (IOException e) {
             throw DriverFault.passing("the task could not be set up: " + e);
         }
@@ -195,7 +197,7 @@ abstract class ProcessDriver implements DriverValidator {
             if (!new RunFiles(context().directory(), handle).isClaimed()) {
                 return Optional.empty();
             }
-            return Optional.of(new ProcessTask(supervisor().follow(handle), shim(), groups()));
+            return Optional.of(new ProcessTask(supervisor().follow(handle), shim(), opened(entry), groups()));
         } catch (IOException e) {
             throw DriverFault.passing("the task " + handle + " cannot be found again: " + e);
         }

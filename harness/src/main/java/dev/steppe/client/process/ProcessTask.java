@@ -17,11 +17,13 @@ import java.util.concurrent.CompletionStage;
 final class ProcessTask implements RunningTask {
     private final Run run;
     private final TaskShim shim;
+    private final TaskEntry entry;
     private final ControlGroups groups;
 
-    ProcessTask(Run run, TaskShim shim, ControlGroups groups) {
+    ProcessTask(Run run, TaskShim shim, TaskEntry entry, ControlGroups groups) {
         this.run = run;
         this.shim = shim;
+        this.entry = entry;
         this.groups = groups;
     }
 
@@ -89,7 +91,7 @@ final class ProcessTask implements RunningTask {
         if (run.exit().isDone()) {
             throw DriverFault.passing("the task " + handle() + " does not run, so no command can run beside it");
         }
-        return shim.exec(run.files(), groups.of(handle()), command, output);
+        return entry.exec(run.files(), groups.of(handle()), command, output);
     }
 
     @Override

@@ -63,6 +63,10 @@ record RunFiles(Path directory, String runId) {
         return file(VOLUMES);
     }
 
+    Path ready() {
+        return file(".ready");
+    }
+
     /** Who runs the task; empty = the client's user. */
     String user() throws IOException {
         try (Stream<String> lines = Files.lines(environment())) {
@@ -106,7 +110,7 @@ record RunFiles(Path directory, String runId) {
 
     /** Deletes all of them; the claim last, since it stands for the others. */
     void delete() throws IOException {
-        for (String kind : List.of(ENVIRONMENT, VOLUMES, PID, EXIT, CLAIM)) {
+        for (String kind : List.of(ENVIRONMENT, VOLUMES, ".ready", PID, EXIT, CLAIM)) {
             Files.deleteIfExists(file(kind));
         }
     }

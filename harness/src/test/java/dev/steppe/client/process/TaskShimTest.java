@@ -38,10 +38,8 @@ final class TaskShimTest {
                 "client",
                 script.toString(),
                 directory.resolve("run").toString(),
-                "",
                 output.toString(),
                 directory.resolve("err").toString(),
-                "",
                 "sh",
                 "-c",
                 task);
