@@ -68,7 +68,7 @@ final class AllocationRunner {
         Health decided =
                 earlier != null && earlier.healthOf() == allocation.deploymentId() ? earlier.health() : Health.UNKNOWN;
         health = new HealthTracker(allocation.group().update(), parts.loop().nowMs(), decided);
-        gate = new StartGate(earlier, () -> any(TaskRunner::isResuming));
+        gate = new StartGate(parts.machine().bootId(), earlier, () -> any(TaskRunner::isResuming));
         for (Task task : allocation.group().tasks()) {
             TaskProgress progress = earlier == null ? null : earlier.tasks().get(task.name());
             isChecked |= progress != null

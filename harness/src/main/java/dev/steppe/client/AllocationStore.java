@@ -13,15 +13,11 @@ import dev.steppe.model.placement.Allocation.Slot;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +61,7 @@ final class AllocationStore {
                         BasicCodecs.ALLOCATION_ID.rows().take(in));
             });
 
-    private final Path directory;
+    private final RecordFiles files;
     private final Map<String, Long> sequences = new HashMap<>();
 
     /**
@@ -80,10 +76,8 @@ final class AllocationStore {
             @Nullable AssignedAllocation assignment,
             @Nullable AllocationProgress progress) {}
 
-    /** @param directory is created; only the client's user can read it */
-    AllocationStore(Path directory) throws IOException {
-        this.directory = Files.createDirectories(directory);
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+    AllocationStore(RecordFiles files) {
+        this.files = files;
     }
 
     /** Writes the assignment, to survive a power cut as well. */
@@ -91,8 +85,7 @@ final class AllocationStore {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         WireWriter writer = new WireWriter(buffer).begin(buffer, 0);
         CODEC.put(allocation, writer);
-        Path own = Files.createDirectories(directory.resolve(allocation.id().toString()));
-        CheckedFile.write(own.resolve(ASSIGNMENT), Arrays.copyOf(buffer.byteArray(), writer.offset()), true);
+        files.write(allocation.id().toString(), ASSIGNMENT, Arrays.copyOf(buffer.byteArray(), writer.offset()), true);
     }
 
     /** Writes how far the allocation has come. */
@@ -104,34 +97,24 @@ final class AllocationStore {
                 .putLong(sequence)
                 .put(json)
                 .array();
-        CheckedFile.write(directory.resolve(name).resolve(SLOTS.get((int) (sequence % 2))), content, false);
+        files.write(name, SLOTS.get((int) (sequence % 2)), content, false);
     }
 
     /** Forgets an allocation. */
     void delete(String name) throws IOException {
         sequences.remove(name);
-        Path own = directory.resolve(name);
-        if (Files.isDirectory(own)) {
-            for (Path file : children(own)) {
-                Files.delete(file);
-            }
-            Files.delete(own);
-        }
+        files.delete(name);
     }
 
     /** All allocations, ordered by id. */
     List<Stored> load() throws IOException {
-        return children(directory).stream()
-                .filter(Files::isDirectory)
-                .map(this::load)
-                .toList();
+        return files.folders().stream().map(this::load).toList();
     }
 
-    private Stored load(Path own) {
-        String name = own.getFileName().toString();
+    private Stored load(String name) {
         AssignedAllocation assignment = null;
         try {
-            byte[] bytes = CheckedFile.read(own.resolve(ASSIGNMENT));
+            byte[] bytes = files.read(name, ASSIGNMENT).orElseThrow(() -> new IOException("it is missing"));
             UnsafeBuffer buffer = new UnsafeBuffer(bytes);
             WireReader reader = new WireReader(buffer).begin(buffer, 0, bytes.length);
             assignment = CODEC.take(reader);
@@ -139,22 +122,20 @@ final class AllocationStore {
         } catch (IOException | MalformedBytes | RuntimeException e) {
             LOG.log(Level.WARNING, "the assignment of allocation {0} cannot be read: {1}", name, e);
         }
-        return new Stored(name, assignment, progress(own, name));
+        return new Stored(name, assignment, progress(name));
     }
 
-    private @Nullable AllocationProgress progress(Path own, String name) {
+    private @Nullable AllocationProgress progress(String name) {
         TreeMap<Long, AllocationProgress> found = new TreeMap<>();
         for (String slot : SLOTS) {
-            Path file = own.resolve(slot);
-            if (Files.exists(file)) {
-                try {
-                    ByteBuffer content = ByteBuffer.wrap(CheckedFile.read(file));
-                    long sequence = content.getLong();
-                    byte[] json = Arrays.copyOfRange(content.array(), Long.BYTES, content.capacity());
-                    found.put(sequence, JSON.readValue(json, AllocationProgress.class));
-                } catch (IOException | RuntimeException e) {
-                    LOG.log(Level.WARNING, "an older record of allocation {0} has to do: {1}", name, e);
+            try {
+                byte[] content = files.read(name, slot).orElse(null);
+                if (content != null) {
+                    byte[] json = Arrays.copyOfRange(content, Long.BYTES, content.length);
+                    found.put(ByteBuffer.wrap(content).getLong(), JSON.readValue(json, AllocationProgress.class));
                 }
+            } catch (IOException | RuntimeException e) {
+                LOG.log(Level.WARNING, "an older record of allocation {0} has to do: {1}", name, e);
             }
         }
         if (found.isEmpty()) {
@@ -162,11 +143,5 @@ final class AllocationStore {
         }
         sequences.put(name, found.lastKey());
         return found.lastEntry().getValue();
-    }
-
-    private static List<Path> children(Path directory) throws IOException {
-        try (Stream<Path> children = Files.list(directory)) {
-            return children.sorted().toList();
-        }
     }
 }

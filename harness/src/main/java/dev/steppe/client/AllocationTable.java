@@ -262,7 +262,7 @@ final class AllocationTable {
         } catch (IOException e) {
             LOG.log(Level.WARNING, "the record of allocation " + publicId(id) + " cannot be deleted", e);
         }
-        parts.workers().execute(() -> FileTree.delete(directory.resolve(id.toString())));
+        parts.offloadToHost(() -> FileTree.delete(directory.resolve(id.toString())));
     }
 
     private Map<Path, Long> openLogs() {

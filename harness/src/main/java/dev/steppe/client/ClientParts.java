@@ -3,9 +3,6 @@ package dev.steppe.client;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.model.node.Node;
-import java.util.Collections;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What all allocations of a client share.
  *
- * @param loop the thread that owns the state
- * @param workers for what may block
+ * @param machine for threads, files, sockets and processes
  * @param checkers for health checks, which may block as well and must not wait for downloads
- * @param drivers by name
  * @param volumes that tasks may mount
  * @param servers answer questions about allocations
  * @param epochOffsetMs wall clock minus monotonic clock, when the client started
@@ -24,15 +19,19 @@ import org.jspecify.annotations.Nullable;
 record ClientParts(
         ClientConfig config,
         Node node,
-        EventLoop loop,
-        Executor workers,
+        ClientMachine machine,
         Executor checkers,
-        Map<String, TaskDriver> drivers,
         NodeVolumes volumes,
         ClientListener servers,
         long epochOffsetMs) {
-    ClientParts {
-        drivers = Collections.unmodifiableMap(new TreeMap<>(drivers));
+    /** The thread that owns the state. */
+    EventLoop loop() {
+        return machine.loop();
+    }
+
+    /** For what may block. */
+    Executor workers() {
+        return machine.workers();
     }
 
     /** Receives what a worker has done, on the client's thread. */
@@ -43,16 +42,32 @@ record ClientParts(
 
     /** Lets a worker do something that may block. */
     <T> void offload(Callable<T> work, Outcome<T> then) {
-        workers.execute(() -> {
+        workers().execute(() -> {
             try {
                 T result = work.call();
-                loop.execute(() -> then.accept(result, null));
+                loop().execute(() -> then.accept(result, null));
             } catch (Exception e) { // Whatever goes wrong concerns one task, which reports it.
-                loop.execute(() -> then.accept(null, e));
+                loop().execute(() -> then.accept(null, e));
             } catch (Error e) { // Without an outcome, the task would wait for ever.
-                loop.execute(() -> then.accept(null, new IllegalStateException(e.toString(), e)));
+                loop().execute(() -> then.accept(null, new IllegalStateException(e.toString(), e)));
             }
         });
+    }
+
+    /** Lets a worker use the machine's files, sockets or programs; see {@link ClientMachine#onHost}. */
+    <T> void offloadToHost(Callable<T> work, T simulated, Outcome<T> then) {
+        offload(() -> machine.onHost(work::call, simulated), then);
+    }
+
+    /** The same for work without a result, which handles its own faults. */
+    void offloadToHost(Runnable work) {
+        workers()
+                .execute(() -> machine.onHost(
+                        () -> {
+                            work.run();
+                            return true;
+                        },
+                        false));
     }
 
     /**
@@ -60,7 +75,7 @@ record ClientParts(
      * clock. Setting the machine's time does not move it.
      */
     long steadyMs() {
-        return loop.nowMs() + epochOffsetMs;
+        return loop().nowMs() + epochOffsetMs;
     }
 
     /** Wall clock, for times that people read. */
@@ -70,9 +85,10 @@ record ClientParts(
 
     /** The driver that a job names. */
     TaskDriver driver(String name) throws DriverFault {
-        TaskDriver driver = drivers.get(name);
+        TaskDriver driver = machine.drivers().get(name);
         if (driver == null) {
-            throw DriverFault.lasting("this node has no driver \"" + name + "\"; it has " + drivers.keySet());
+            throw DriverFault.lasting("this node has no driver \"" + name + "\"; it has "
+                    + machine.drivers().keySet());
         }
         return driver;
     }

@@ -16,8 +16,6 @@ import dev.steppe.model.placement.AllocationId;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +25,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ClientRuntime.class.getName());
-    private static final int WORKERS = 8;
-    private static final long WORKER_IDLE_S = 10;
-    private static final long CLOSE_MAX_S = 10;
     /** Between two looks at the machine. */
     static final long LOOK_MS = 30_000;
 
@@ -50,12 +41,8 @@ public final class ClientRuntime implements AutoCloseable {
 
     private final ClientConfig config;
     private final Node declared;
-    private final DriverSet drivers;
     private final NodeVolumes volumes;
-    private final DirectoryLock lock;
-    private final ThreadPoolExecutor workers = pool("steppe-worker");
-    private final ThreadPoolExecutor checkers = pool("steppe-check");
-    private final ThreadPoolExecutor samplers = pool("steppe-sample");
+    private final ClientMachine machine;
     private final EventLoop loop;
     private final UsageMeter usage;
     private final ClientParts parts;
@@ -68,48 +55,32 @@ public final class ClientRuntime implements AutoCloseable {
     /** What servers should know of the machine, and how often that has changed. */
     private record Announcement(Node node, long changeCount) {}
 
-    private ClientRuntime(
-            ClientConfig config, Node declared, DriverSet drivers, ClientListener listener, DirectoryLock lock)
+    private ClientRuntime(ClientConfig config, Node declared, ClientListener listener, ClientMachine machine)
             throws IOException {
         this.config = config;
         this.declared = withVersion(declared);
-        this.drivers = drivers;
+        this.machine = machine;
         volumes = new NodeVolumes(config, declared.equipment().volumes());
-        this.lock = lock;
         announcement = new Announcement(fingerprint(), 0);
-        loop = new EventLoop("steppe-client", config.nanoClock());
+        loop = machine.loop();
         usage = new UsageMeter(
-                new Sampler.Threads(loop, samplers, config.nanoClock(), config.epochClock()), config.directory());
+                new Sampler.Threads(loop, machine.newPool("steppe-sample"), config.nanoClock(), config.epochClock()),
+                config.directory());
         parts = new ClientParts(
                 config,
                 announcement.node,
-                loop,
-                workers,
-                checkers,
-                drivers.byName(),
+                machine,
+                machine.newPool("steppe-check"),
                 volumes,
                 listener,
                 config.epochClock().time() - loop.nowMs());
-        allocations = new AllocationTable(
-                parts, new AllocationStore(config.directory().resolve("state")), listener);
+        allocations = new AllocationTable(parts, new AllocationStore(machine.records()), listener);
     }
 
     private static Node withVersion(Node declared) {
         TreeMap<String, String> attributes = new TreeMap<>(declared.attributes());
         attributes.putIfAbsent(NodeWriter.VERSION_ATTRIBUTE, NodeWriter.API_VERSION);
         return declared.toBuilder().attributes(attributes).build();
-    }
-
-    private static ThreadPoolExecutor pool(String name) {
-        AtomicInteger count = new AtomicInteger();
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                WORKERS, WORKERS, WORKER_IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-                    Thread thread = new Thread(work, name + "-" + count.getAndIncrement());
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     /**
@@ -127,34 +98,27 @@ public final class ClientRuntime implements AutoCloseable {
             }
         }
         try {
-            Path directory = Files.createDirectories(config.directory());
-            return open(config, declared, listener, DirectoryLock.take(directory));
+            return open(config, declared, listener, LocalMachine.open(config));
         } catch (IOException e) {
             throw new OperatingFault("the client's directory " + config.directory() + " cannot be used: " + e, e);
         }
     }
 
-    private static ClientRuntime open(ClientConfig config, Node declared, ClientListener listener, DirectoryLock lock)
-            throws IOException, OperatingFault {
-        DriverSet drivers = null;
+    /** Opens a client on any machine, such as a simulated one. The client closes it, also if it cannot be opened. */
+    public static ClientRuntime open(ClientConfig config, Node declared, ClientListener listener, ClientMachine machine)
+            throws IOException {
         boolean isOpen = false;
         try {
-            Path files = Files.createDirectories(config.directory().resolve("allocations"));
-            Files.setPosixFilePermissions(files, PosixFilePermissions.fromString("rwx--x--x"));
-            drivers = DriverSet.open(config);
-            ClientRuntime runtime = new ClientRuntime(config, declared, drivers, listener, lock);
+            ClientRuntime runtime = new ClientRuntime(config, declared, listener, machine);
             runtime.allocations.restore();
-            drivers.removeOthers(runtime.allocations::adopt);
+            TaskRuns.removeOthers(machine.drivers().values(), runtime.allocations::adopt);
             runtime.lookLater();
             runtime.loop.start();
             isOpen = true;
             return runtime;
         } finally {
             if (!isOpen) {
-                if (drivers != null) {
-                    drivers.close();
-                }
-                lock.close();
+                machine.close();
             }
         }
     }
@@ -211,13 +175,15 @@ public final class ClientRuntime implements AutoCloseable {
 
     /** This machine as a node, now: drivers may have come or gone, and the disk may be fuller. Blocks. */
     public Node fingerprint() throws IOException {
-        return volumes.publishedBy(NodeFingerprint.ofThisMachine()
-                .describe(declared, config.reserved(), drivers.statuses(), config.directory()));
+        return volumes.publishedBy(machine.onHost(
+                () -> NodeFingerprint.ofThisMachine()
+                        .describe(declared, config.reserved(), drivers(), config.directory()),
+                declared));
     }
 
     /** What each driver says about itself now. Blocks. */
     public SortedMap<String, DriverStatus> drivers() {
-        return drivers.statuses();
+        return machine.driverStatuses();
     }
 
     /**
@@ -392,7 +358,7 @@ public final class ClientRuntime implements AutoCloseable {
 
     private <T> CompletionStage<T> work(Callable<T> action) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        workers.execute(() -> complete(result, action));
+        machine.workers().execute(() -> complete(result, action));
         return result;
     }
 
@@ -407,23 +373,6 @@ public final class ClientRuntime implements AutoCloseable {
     /** Ends the client, not its tasks. Waits a little for what its workers have begun. */
     @Override
     public void close() {
-        loop.close();
-        checkers.shutdownNow();
-        samplers.shutdownNow();
-        workers.shutdown();
-        try {
-            if (!workers.awaitTermination(CLOSE_MAX_S, TimeUnit.SECONDS)) {
-                workers.shutdownNow();
-            }
-        } catch (InterruptedException e) {
-            workers.shutdownNow();
-            Thread.currentThread().interrupt();
-        }
-        drivers.close();
-        try {
-            lock.close();
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "the lock of " + config.directory() + " could not be closed", e);
-        }
+        machine.close();
     }
 }

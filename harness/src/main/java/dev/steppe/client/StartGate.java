@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class StartGate {
     private static final String UNKNOWN_BOOT = "";
 
+    private final String currentBootId;
     private final String earlierBootId;
     private final BooleanSupplier isResuming;
     private boolean isInterrupted;
@@ -21,22 +22,23 @@ final class StartGate {
      * @param earlier what an earlier client did; null if nothing, or if its record is lost
      * @param isResuming whether a task is still looked for; tasks start in their order once all have been found
      */
-    StartGate(@Nullable AllocationProgress earlier, BooleanSupplier isResuming) {
+    StartGate(String currentBootId, @Nullable AllocationProgress earlier, BooleanSupplier isResuming) {
+        this.currentBootId = currentBootId;
         String bootId = earlier == null ? null : earlier.bootId();
-        earlierBootId = bootId == null || bootId.equals(UNKNOWN_BOOT) ? BootId.CURRENT : bootId;
+        earlierBootId = bootId == null || bootId.equals(UNKNOWN_BOOT) ? currentBootId : bootId;
         this.isResuming = isResuming;
         isInterrupted = earlier == null || UNKNOWN_BOOT.equals(bootId) || isRebooted();
     }
 
     /** Whether the machine has booted since an earlier client ran the allocation. */
     boolean isRebooted() {
-        return !earlierBootId.equals(BootId.CURRENT);
+        return !earlierBootId.equals(currentBootId);
     }
 
     /** The boot to record. It is not the current one while starts are held back, so that the next client waits too. */
     String bootId() {
         if (isConfirmed || !isInterrupted) {
-            return BootId.CURRENT;
+            return currentBootId;
         }
         return isRebooted() ? earlierBootId : UNKNOWN_BOOT;
     }

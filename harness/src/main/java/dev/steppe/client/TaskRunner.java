@@ -213,7 +213,7 @@ final class TaskRunner {
             if (!settings.artifacts().isEmpty()) {
                 history.add("Downloading Artifacts", "Client is downloading artifacts");
             }
-            parts.offload(() -> setup().prepare(), this::prepared);
+            parts.offloadToHost(() -> setup().prepare(), List.of(), this::prepared);
         }
     }
 

@@ -5,7 +5,9 @@ import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.AllocationId;
 import java.lang.System.Logger.Level;
+import java.util.Collection;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** The numbered runs of one task, as its driver knows them. Any thread. */
 final class TaskRuns {
@@ -45,6 +47,23 @@ final class TaskRuns {
             int number = numberOf(run.getKey());
             if (number >= 0 && number <= lastNumber) {
                 DriverSet.end(driver.attach(run.getValue()));
+            }
+        }
+    }
+
+    /** Kills and removes runs that no allocation needs: nobody else would ever do it. */
+    static void removeOthers(Collection<TaskDriver> drivers, Predicate<String> isNeeded) {
+        for (TaskDriver driver : drivers) {
+            try {
+                for (Map.Entry<String, String> run : driver.handles().entrySet()) {
+                    if (!isNeeded.test(run.getKey())) {
+                        LOG.log(Level.INFO, "{0} is removed, since no allocation needs it", run.getKey());
+                        DriverSet.end(driver.attach(run.getValue()));
+                    }
+                }
+            } catch (DriverFault e) {
+                Level level = driver.status().detected() ? Level.WARNING : Level.DEBUG;
+                LOG.log(level, "tasks without an allocation may still run in the driver " + driver.name(), e);
             }
         }
     }

@@ -29,7 +29,7 @@ import org.agrona.concurrent.NanoClock;
  * <p>Every request is answered exactly once. It is sent again until {@code patienceMs} has passed if a server is busy
  * or not the leader. It is answered with {@code Unknown} if its link ended, or if there was no answer within that time.
  */
-public final class GatewayClient implements WakeableAgent {
+public final class GatewayClient implements WakeableAgent, ServerRequests {
     private static final int DRAIN_MAX = 1_024;
     private static final int UNKNOWN_ID = 0;
 
@@ -129,12 +129,12 @@ public final class GatewayClient implements WakeableAgent {
         }
     }
 
-    /** Runs {@code work} on the owner thread; false if the mailbox is full. Thread-safe. */
+    @Override
     public boolean post(Runnable work) {
         return inbox.offer(work);
     }
 
-    /** Sends a request; {@code answered} is called once, on the owner thread. Owner thread only. */
+    @Override
     public void ask(LongFunction<Ask> ask, Consumer<Answer> answered) {
         requests.ask(ask.apply(nextRequestId++), answered);
     }

@@ -250,7 +250,7 @@ final class RestoredClientTest {
 
     private void recordAnotherBoot() {
         try {
-            AllocationStore store = new AllocationStore(directory.resolve("state"));
+            AllocationStore store = new AllocationStore(new RecordDirectory(directory.resolve("state")));
             AllocationStore.Stored stored = store.load().get(0);
             AllocationProgress was = stored.progress();
             store.save(stored.assignment(), new AllocationProgress(false, "", was.health(), 0, was.tasks(), "earlier"));

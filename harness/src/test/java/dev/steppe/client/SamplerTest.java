@@ -21,7 +21,7 @@ final class SamplerTest {
     private final AtomicLong nowNs = new AtomicLong();
     private final AtomicInteger readingCount = new AtomicInteger();
     private final AtomicBoolean isBroken = new AtomicBoolean();
-    private final EventLoop loop = new EventLoop("sampler-test", nowNs::get);
+    private final ThreadLoop loop = new ThreadLoop("sampler-test", nowNs::get);
     private final Sampler<Integer> sampler = new Sampler<>(
             () -> {
                 if (isBroken.get()) {

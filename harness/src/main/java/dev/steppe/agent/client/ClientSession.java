@@ -6,6 +6,7 @@ import dev.steppe.client.ClientListener;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.cluster.GatewayClient;
+import dev.steppe.cluster.ServerRequests;
 import dev.steppe.codec.JobCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Registers the machine, sends its heartbeats, runs and stops what the servers want, and reports what became of it.
  * While no server answers, the tasks go on, and the newest report of each allocation is kept.
  *
- * <p>Owned by the thread that also runs its {@link GatewayClient}; only {@link #changed} is called by another one.
+ * <p>Owned by the thread that also owns its {@link ServerRequests}; only {@link #changed} is called by another one.
  */
 public final class ClientSession implements Agent, ClientListener {
     /** Ended allocations whose files stay on the machine; the oldest go first. */
@@ -51,7 +52,7 @@ public final class ClientSession implements Agent, ClientListener {
     /** Reports of one command. */
     private static final int REPORTS_MAX = 500;
 
-    private final GatewayClient servers;
+    private final ServerRequests servers;
     private final NanoClock clock;
     private final Consumer<String> warnings;
     private final Map<AllocationId, Run> runs = new TreeMap<>();
@@ -132,6 +133,11 @@ public final class ClientSession implements Agent, ClientListener {
      * @param warnings receives a sentence for the operator when the servers refuse the machine
      */
     public ClientSession(GatewayClient servers, NanoClock clock, Consumer<String> warnings) {
+        this((ServerRequests) servers, clock, warnings);
+    }
+
+    /** The same over any connection, such as a simulated one. */
+    public ClientSession(ServerRequests servers, NanoClock clock, Consumer<String> warnings) {
         this.servers = servers;
         variableWatch = new VariableWatch(servers, this::nowMs);
         shutdownWatch = new ShutdownWatch(servers, this::nowMs);

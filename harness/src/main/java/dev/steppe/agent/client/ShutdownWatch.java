@@ -1,7 +1,7 @@
 package dev.steppe.agent.client;
 
 import dev.steppe.client.ClientRuntime;
-import dev.steppe.cluster.GatewayClient;
+import dev.steppe.cluster.ServerRequests;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.placement.AllocationId;
 import java.util.Map;
@@ -18,12 +18,12 @@ final class ShutdownWatch {
     /** An operator may lose patience during a delay, and stop the job again. */
     private static final long AGAIN_MS = 5_000;
 
-    private final GatewayClient servers;
+    private final ServerRequests servers;
     private final LongSupplier clockMs;
     /** When the next request is due for each stopping allocation. */
     private final Map<AllocationId, Long> dueMs = new TreeMap<>();
 
-    ShutdownWatch(GatewayClient servers, LongSupplier clockMs) {
+    ShutdownWatch(ServerRequests servers, LongSupplier clockMs) {
         this.servers = servers;
         this.clockMs = clockMs;
     }

@@ -2,7 +2,7 @@ package dev.steppe.agent.client;
 
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.driver.DriverFault;
-import dev.steppe.cluster.GatewayClient;
+import dev.steppe.cluster.ServerRequests;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.VariablesMark;
 import dev.steppe.model.placement.AllocationId;
@@ -24,7 +24,7 @@ final class VariableWatch {
     /** For instance, the servers lack the key of a variable. */
     private static final long UNREAD_MS = 5_000;
 
-    private final GatewayClient servers;
+    private final ServerRequests servers;
     private final LongSupplier clockMs;
     private volatile Set<AllocationId> wanted = Set.of();
     /** Those that the latest request names. */
@@ -37,7 +37,7 @@ final class VariableWatch {
     private int openReadCount;
     private long dueMs = Long.MIN_VALUE;
 
-    VariableWatch(GatewayClient servers, LongSupplier clockMs) {
+    VariableWatch(ServerRequests servers, LongSupplier clockMs) {
         this.servers = servers;
         this.clockMs = clockMs;
     }

@@ -1,0 +1,131 @@
+package dev.steppe.client;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.client.driver.DriverStatus;
+import dev.steppe.client.driver.TaskDriver;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The machine on which this process runs. Holds the lock of the client's directory until it is closed. */
+final class LocalMachine implements ClientMachine {
+    private static final System.Logger LOG = System.getLogger(LocalMachine.class.getName());
+    private static final int WORKERS = 8;
+    private static final long WORKER_IDLE_S = 10;
+    private static final long CLOSE_MAX_S = 10;
+
+    private final Path directory;
+    private final DirectoryLock lock;
+    private final RecordFiles records;
+    private final DriverSet drivers;
+    private final ThreadLoop loop;
+    private final ExecutorService workers = pool("steppe-worker");
+    private final List<ExecutorService> pools = new CopyOnWriteArrayList<>();
+
+    private LocalMachine(ClientConfig config, DirectoryLock lock) throws IOException, OperatingFault {
+        this.lock = lock;
+        directory = config.directory();
+        Path files = Files.createDirectories(directory.resolve("allocations"));
+        Files.setPosixFilePermissions(files, PosixFilePermissions.fromString("rwx--x--x"));
+        records = new RecordDirectory(directory.resolve("state"));
+        drivers = DriverSet.open(config);
+        loop = new ThreadLoop("steppe-client", config.nanoClock());
+    }
+
+    /** Creates and locks the client's directory, and opens the drivers. */
+    static LocalMachine open(ClientConfig config) throws IOException, OperatingFault {
+        DirectoryLock lock = DirectoryLock.take(Files.createDirectories(config.directory()));
+        try {
+            return new LocalMachine(config, lock);
+        } catch (IOException | OperatingFault | RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    private static ExecutorService pool(String name) {
+        AtomicInteger count = new AtomicInteger();
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                WORKERS, WORKERS, WORKER_IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
+                    Thread thread = new Thread(work, name + "-" + count.getAndIncrement());
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    @Override
+    public EventLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public Executor workers() {
+        return workers;
+    }
+
+    @Override
+    public Executor newPool(String name) {
+        ExecutorService pool = pool(name);
+        pools.add(pool);
+        return pool;
+    }
+
+    @Override
+    public SortedMap<String, TaskDriver> drivers() {
+        return drivers.byName();
+    }
+
+    @Override
+    public SortedMap<String, DriverStatus> driverStatuses() {
+        return drivers.statuses();
+    }
+
+    @Override
+    public RecordFiles records() {
+        return records;
+    }
+
+    @Override
+    public String bootId() {
+        return BootId.CURRENT;
+    }
+
+    @Override
+    public <T, E extends Exception> T onHost(HostWork<T, E> work, T simulated) throws E {
+        return work.run();
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+        pools.forEach(ExecutorService::shutdownNow);
+        workers.shutdown();
+        try {
+            if (!workers.awaitTermination(CLOSE_MAX_S, TimeUnit.SECONDS)) {
+                workers.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            workers.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+        drivers.close();
+        try {
+            lock.close();
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "the lock of " + directory + " could not be closed", e);
+        }
+    }
+}
