@@ -20,7 +20,8 @@ final class ArchitectureTest {
                     text             | IO |
                     agent.json       | IO | text
                     agent.api        | IO | agent.json
-                    hcl              | IO | budget text
+                    ip               | IO |
+                    hcl              | IO | budget ip text
                     jobfile          | IO | agent.json hcl text
                     fault            | IO |
                     check            | IO | fault
@@ -30,7 +31,7 @@ final class ArchitectureTest {
                     client.process   | IO | client.driver client.files
                     client.docker    | IO | client.driver client.files text
                     client.artifact  | IO | client.files
-                    client.fingerprint | IO | client.driver
+                    client.fingerprint | IO | client.driver ip
                     client.template  | IO | budget
                     client           | IO | agent.api agent.json client.driver client.artifact client.files client.fingerprint client.template
                     agent.variable   | IO |
@@ -41,7 +42,7 @@ final class ArchitectureTest {
                     cluster          | IO |
                     agent.client     | IO | client client.driver cluster
                     agent.remote     | IO |
-                    agent.config     | IO | agent.log client.driver cluster hcl
+                    agent.config     | IO | agent.json agent.log client client.driver client.fingerprint cluster hcl ip text
                     agent.process    | IO | agent.client agent.config agent.http agent.log agent.tls agent.variable client cluster
                     agent.dev        | IO | agent.api agent.client agent.http agent.process agent.variable client cluster
                     demo             | IO | cluster text

@@ -1,6 +1,7 @@
 package dev.steppe.cli;
 
 import dev.steppe.agent.config.AgentConfig;
+import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.agent.log.AgentLog;
@@ -11,6 +12,7 @@ import dev.steppe.server.ServerWorld;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -68,13 +70,16 @@ final class AgentCommand implements Callable<Integer> {
     private AgentSettings settings = new AgentSettings();
 
     @Mixin
+    private NomadAgentFlags flags = new NomadAgentFlags();
+
+    @Mixin
     private DirectoryOption directory = new DirectoryOption();
 
     @Override
     public Integer call() throws OperatingFault, IOException, InterruptedException {
         check();
         AgentLog.show(System.Logger.Level.INFO, System.err);
-        if (settings.isGiven()) {
+        if (!isDev) {
             runConfigured();
             return 0;
         }
@@ -94,9 +99,14 @@ final class AgentCommand implements Callable<Integer> {
     }
 
     private void runConfigured() throws OperatingFault, IOException, InterruptedException {
-        Map<String, String> options = isGiven("--http") ? Map.of("ports.http", Integer.toString(httpPort)) : Map.of();
-        AgentConfig config = settings.read(options).config();
+        Map<String, String> options = new LinkedHashMap<>(flags.settings());
+        if (isGiven("--http")) {
+            options.put("ports.http", Integer.toString(httpPort));
+        }
+        AgentConfigReader.Reading reading = settings.read(options);
+        AgentConfig config = reading.config();
         AgentLog.show(config.logLevel(), System.err);
+        reading.warnings().forEach(warning -> System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, warning));
         StopSignal signal = StopSignal.install();
         try (AgentProcess agent = AgentProcess.start(config, ServerWorld.real().with(HaltSwitch.process()))) {
             boolean isStopped = false;
@@ -154,11 +164,14 @@ final class AgentCommand implements Callable<Integer> {
 
     private void check() {
         String breach = "";
-        if (isDev == settings.isGiven()) {
+        boolean hasFlags = !flags.settings().isEmpty();
+        if (isDev && hasFlags) {
+            breach = "--dev takes no flag that stands for a setting: write -server -client -data-dir DIR instead";
+        } else if (isDev == (settings.isGiven() || hasFlags)) {
             breach = isDev
                     ? "--dev and --config exclude each other: leave one of them"
                     : "an agent needs --dev, or --config with a file or a directory";
-        } else if (settings.isGiven() && !developmentOption().isEmpty()) {
+        } else if (!isDev && !developmentOption().isEmpty()) {
             breach = developmentOption() + " is for --dev: set it in the configuration, or with --set";
         } else if (isDev && settings.hasSettings()) {
             breach = "--set is for --config";

@@ -1,23 +1,27 @@
 package dev.steppe.cli;
 
+import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.config.Setting;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code steppe config}: what an agent would be configured to. */
 @Command(
         name = "config",
-        description = "Shows the configuration of an agent.",
+        description = "Shows and validates the configuration of an agent.",
         mixinStandardHelpOptions = true,
-        subcommands = ConfigCommand.Explain.class,
+        subcommands = {ConfigCommand.Explain.class, ConfigCommand.Validate.class},
         exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
 final class ConfigCommand implements Runnable {
     @Spec
@@ -47,10 +51,39 @@ final class ConfigCommand implements Runnable {
                 throw new ParameterException(spec.commandLine(), "--config is missing: name a file or a directory");
             }
             PrintWriter out = spec.commandLine().getOut();
-            for (Setting one : settings.read(Map.of()).settings()) {
-                out.println(one.path() + " = " + one.value() + "    # " + one.source());
+            AgentConfigReader.Reading reading = settings.read(Map.of());
+            for (Setting setting : reading.settings()) {
+                out.println(setting.path() + " = " + setting.value() + "    # " + setting.source());
             }
+            warn(spec, reading);
             return 0;
         }
+    }
+
+    /** {@code steppe config validate}. */
+    @Command(
+            name = "validate",
+            description = "Reads a configuration as an agent would, and prints its problems and warnings.",
+            mixinStandardHelpOptions = true,
+            exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+    static final class Validate implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Parameters(arity = "1..*", paramLabel = "FILE|DIR", description = "Configuration in HCL or JSON.")
+        private List<Path> places = List.of();
+
+        @Override
+        public Integer call() throws OperatingFault, IOException {
+            warn(spec, AgentConfigReader.read(places, System.getenv(), Map.of()));
+            spec.commandLine().getOut().println("The configuration is valid.");
+            return 0;
+        }
+    }
+
+    private static void warn(CommandSpec command, AgentConfigReader.Reading reading) {
+        PrintWriter err = command.commandLine().getErr();
+        reading.warnings().forEach(warning -> err.println("warning: " + warning));
+        err.flush();
     }
 }

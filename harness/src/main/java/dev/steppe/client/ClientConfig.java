@@ -28,7 +28,8 @@ public record ClientConfig(
         SortedMap<String, Volume> volumes,
         Resources reserved,
         NanoClock nanoClock,
-        EpochClock epochClock) {
+        EpochClock epochClock,
+        ClientSettings settings) {
     /** Takes a copy. */
     public ClientConfig {
         directory = directory.toAbsolutePath().normalize();
@@ -42,6 +43,18 @@ public record ClientConfig(
      * @param isReadOnly whether no job may write it
      */
     public record Volume(Path path, boolean isReadOnly) {}
+
+    /** A client with the default settings. */
+    public ClientConfig(
+            Path directory,
+            String region,
+            Map<String, Map<String, String>> drivers,
+            SortedMap<String, Volume> volumes,
+            Resources reserved,
+            NanoClock nanoClock,
+            EpochClock epochClock) {
+        this(directory, region, drivers, volumes, reserved, nanoClock, epochClock, ClientSettings.DEFAULT);
+    }
 
     /** A client without volumes. */
     public ClientConfig(
@@ -64,26 +77,32 @@ public record ClientConfig(
     public ClientConfig withDriver(String driver, Map<String, String> options) {
         Map<String, Map<String, String>> others = new TreeMap<>(drivers);
         others.put(driver, Map.copyOf(options));
-        return new ClientConfig(directory, region, others, volumes, reserved, nanoClock, epochClock);
+        return new ClientConfig(directory, region, others, volumes, reserved, nanoClock, epochClock, settings);
     }
 
     /** The same with these volumes and no others. */
     public ClientConfig withVolumes(Map<String, Volume> newVolumes) {
-        return new ClientConfig(directory, region, drivers, new TreeMap<>(newVolumes), reserved, nanoClock, epochClock);
+        return new ClientConfig(
+                directory, region, drivers, new TreeMap<>(newVolumes), reserved, nanoClock, epochClock, settings);
     }
 
     /** The same in another region. */
     public ClientConfig withRegion(String newRegion) {
-        return new ClientConfig(directory, newRegion, drivers, volumes, reserved, nanoClock, epochClock);
+        return new ClientConfig(directory, newRegion, drivers, volumes, reserved, nanoClock, epochClock, settings);
     }
 
     /** The same with some of the machine kept for other programs. */
     public ClientConfig withReserved(Resources newReserved) {
-        return new ClientConfig(directory, region, drivers, volumes, newReserved, nanoClock, epochClock);
+        return new ClientConfig(directory, region, drivers, volumes, newReserved, nanoClock, epochClock, settings);
+    }
+
+    /** The same with other settings. */
+    public ClientConfig withSettings(ClientSettings newSettings) {
+        return new ClientConfig(directory, region, drivers, volumes, reserved, nanoClock, epochClock, newSettings);
     }
 
     /** The same with other clocks. */
     public ClientConfig withClocks(NanoClock newNanoClock, EpochClock newEpochClock) {
-        return new ClientConfig(directory, region, drivers, volumes, reserved, newNanoClock, newEpochClock);
+        return new ClientConfig(directory, region, drivers, volumes, reserved, newNanoClock, newEpochClock, settings);
     }
 }

@@ -177,6 +177,7 @@ public final class ClientRuntime implements AutoCloseable {
     public Node fingerprint() throws IOException {
         return volumes.publishedBy(machine.onHost(
                 () -> NodeFingerprint.ofThisMachine()
+                        .with(config.settings().machine())
                         .describe(declared, config.reserved(), drivers(), config.directory()),
                 declared));
     }

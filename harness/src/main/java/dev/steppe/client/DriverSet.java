@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -28,12 +29,16 @@ final class DriverSet implements AutoCloseable {
     private static final long KILL_MAX_S = 10;
 
     private final SortedMap<String, TaskDriver> drivers = new TreeMap<>();
+    /** Open like the others, so that their running tasks can be stopped, but not offered. */
+    private final Set<String> disabled;
 
-    private DriverSet() {}
+    private DriverSet(Set<String> disabled) {
+        this.disabled = disabled;
+    }
 
     /** Opens all drivers, each with its own directory. One that fails is left out, and logged. */
     static DriverSet open(ClientConfig config) throws OperatingFault {
-        DriverSet set = new DriverSet();
+        DriverSet set = new DriverSet(config.settings().disabledDrivers());
         for (TaskDriver driver : ServiceLoader.load(TaskDriver.class, DriverSet.class.getClassLoader())) {
             try {
                 Path directory = Files.createDirectories(
@@ -60,10 +65,14 @@ final class DriverSet implements AutoCloseable {
         return Collections.unmodifiableSortedMap(drivers);
     }
 
-    /** What each driver says about itself. */
+    /** What each driver that the node offers says about itself. */
     SortedMap<String, DriverStatus> statuses() {
         SortedMap<String, DriverStatus> statuses = new TreeMap<>();
-        drivers.forEach((name, driver) -> statuses.put(name, driver.status()));
+        drivers.forEach((name, driver) -> {
+            if (!disabled.contains(name)) {
+                statuses.put(name, driver.status());
+            }
+        });
         return statuses;
     }
 

@@ -560,7 +560,8 @@ final class TaskRunner {
         if (stopped == null || step != Step.RUNNING) {
             return;
         }
-        long killTimeoutMs = task.life().killTimeoutMs();
+        long killTimeoutMs =
+                Math.min(task.life().killTimeoutMs(), parts.config().settings().killTimeoutMaxMs());
         history.add("Killing", "Sent interrupt. Waiting " + (killTimeoutMs + 999) / 1_000 + "s before force killing");
         String signal = settings.killSignal().isEmpty() ? DEFAULT_SIGNAL : settings.killSignal();
         parts.offload(

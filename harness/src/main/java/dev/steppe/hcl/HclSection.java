@@ -122,6 +122,53 @@ public final class HclSection {
         return texts;
     }
 
+    /**
+     * As {@link #textMap}, with anything inside: the settings of an inner section have its name and a dot before
+     * theirs, and the items of a list are joined by commas.
+     */
+    public SortedMap<String, String> flatMap(String name) {
+        SortedMap<String, String> texts = new TreeMap<>();
+        sections(name).forEach(section -> section.flatten("", texts));
+        return texts;
+    }
+
+    private void flatten(String prefix, SortedMap<String, String> texts) {
+        TreeSet<String> inner = new TreeSet<>();
+        body.blocks().forEach(block -> inner.add(block.type()));
+        for (String key : body.attributes().keySet()) {
+            HclValue value = value(key);
+            HclValue first =
+                    value instanceof HclValue.Sequence list && !list.items().isEmpty()
+                            ? list.items().get(0)
+                            : value;
+            if (first instanceof HclValue.Mapping) {
+                inner.add(key);
+            } else if (value != null) {
+                texts.put(
+                        prefix + key,
+                        value instanceof HclValue.Sequence ? String.join(",", texts(key)) : text(key, ""));
+            }
+        }
+        for (String key : inner) {
+            for (HclSection section : sections(key)) {
+                StringBuilder innerPrefix = new StringBuilder(prefix + key + ".");
+                section.labels.forEach(label -> innerPrefix.append(label).append('.'));
+                section.flatten(innerPrefix.toString(), texts);
+            }
+        }
+    }
+
+    /** Takes everything in this section as known, without reading it. */
+    public void skipContent() {
+        asked.addAll(body.attributes().keySet());
+        body.blocks().forEach(block -> asked.add(block.type()));
+    }
+
+    /** Where this section begins, as {@code FILE:LINE}. */
+    public String source() {
+        return document.file() + ":" + body.place().line();
+    }
+
     /** The section {@code name}; an empty one if it is absent. A second one of the same name is a problem. */
     public HclSection section(String name) {
         List<HclSection> sections = sections(name);

@@ -2,6 +2,7 @@ package dev.steppe.hcl;
 
 import dev.steppe.hcl.HclValue.Sequence;
 import dev.steppe.hcl.HclValue.Text;
+import dev.steppe.ip.IpNetwork;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;

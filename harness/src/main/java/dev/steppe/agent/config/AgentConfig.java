@@ -1,7 +1,9 @@
 package dev.steppe.agent.config;
 
 import dev.steppe.api.WatcherConfig;
+import dev.steppe.client.ClientSettings;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Equipment;
 import dev.steppe.transport.tls.TlsConfig;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -105,7 +107,7 @@ public record AgentConfig(
      *
      * @param servers of its region; the addresses are those of their logs
      * @param reserved what of the machine is kept for other programs
-     * @param dynamicPorts the first and the last port that tasks may get
+     * @param ports those that tasks may get
      * @param drivers the options of each driver, by its name; checked for the drivers that list theirs
      * @param volumes of the machine that jobs may use, by name
      * @param tls the client's own certificate; null to use that of the agent
@@ -116,10 +118,11 @@ public record AgentConfig(
             String nodeClass,
             SortedMap<String, String> meta,
             Resources reserved,
-            PortRange dynamicPorts,
+            Equipment.Ports ports,
             Map<String, Map<String, String>> drivers,
             SortedMap<String, HostVolume> volumes,
-            TlsConfig.@Nullable Pem tls) {
+            TlsConfig.@Nullable Pem tls,
+            ClientSettings settings) {
         /** Takes ordered copies. */
         public Client {
             servers = List.copyOf(servers);
@@ -131,7 +134,4 @@ public record AgentConfig(
 
     /** A directory or file of the machine; whether it exists is checked when the client starts. */
     public record HostVolume(Path path, boolean isReadOnly) {}
-
-    /** Ports, both ends included. */
-    public record PortRange(int first, int last) {}
 }

@@ -4,18 +4,13 @@ import dev.steppe.agent.config.AgentConfig.Client;
 import dev.steppe.agent.config.AgentConfig.Limits;
 import dev.steppe.agent.config.AgentConfig.Listening;
 import dev.steppe.agent.config.AgentConfig.OtherRegion;
-import dev.steppe.agent.config.AgentConfig.PortRange;
 import dev.steppe.agent.config.AgentConfig.Server;
 import dev.steppe.agent.log.AgentLog;
 import dev.steppe.api.WatcherConfig;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.client.driver.DriverOption;
-import dev.steppe.client.driver.DriverValidator;
 import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.hcl.HclDocument;
-import dev.steppe.hcl.NearestName;
-import dev.steppe.model.job.Resources;
-import dev.steppe.model.node.Equipment;
+import dev.steppe.ip.InterfaceAddress;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.tls.TlsConfig;
 import java.io.IOException;
@@ -26,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -37,28 +33,34 @@ public final class AgentConfigReader {
     public static final int RPC_PORT = 4_647;
 
     private static final int HTTP_PORT = 4_646;
-    private static final int PORT_MAX = 65_535;
+    private static final int PORT_MAX = HostAddress.PORT_MAX;
     private static final int VOTERS_MAX = 7;
     private static final int MEMBER_MAX = 127;
     private static final int PLANNERS_MAX = 64;
-    private static final int ANY = Integer.MAX_VALUE;
     private static final int CONNECTIONS_MAX = 1_000_000;
     private static final String MEMBERS = "members";
+    private static final String NAME_THE_SERVERS = "servers do not discover each other. Give each a server.id, and list"
+            + " all as server.members = { \"1\" = \"HOST\", \"2\" = \"HOST\", \"3\" = \"HOST\" }";
 
     private final ConfigSources sources;
     private final ConfigSection root;
-    private final boolean hasTls;
+    private final Addresses addresses;
     private final String bindHost;
 
-    private AgentConfigReader(ConfigSources sources) {
+    private AgentConfigReader(ConfigSources sources, List<InterfaceAddress> machine) {
         this.sources = sources;
         root = sources.root();
-        hasTls = !root.section("tls").text("cert_file", "").isEmpty();
-        bindHost = root.text("bind_addr", "127.0.0.1");
+        addresses = new Addresses(
+                machine, !root.section("tls").text("cert_file", "").isEmpty());
+        bindHost = addresses.text(root, "bind_addr", "127.0.0.1");
     }
 
-    /** A configuration with the source of each setting. */
-    public record Reading(AgentConfig config, List<Setting> settings) {}
+    /**
+     * A configuration with the source of each setting.
+     *
+     * @param warnings one for each setting that is taken but has no effect
+     */
+    public record Reading(AgentConfig config, List<Setting> settings, List<String> warnings) {}
 
     /**
      * Reads a file, or all files of a directory that end with {@code .hcl} or {@code .json}; later ones win.
@@ -68,6 +70,16 @@ public final class AgentConfigReader {
      */
     public static Reading read(List<Path> places, Map<String, String> environment, Map<String, String> options)
             throws OperatingFault, IOException {
+        return read(places, environment, options, InterfaceAddress.ofThisMachine());
+    }
+
+    /** The same for a machine with these addresses. */
+    static Reading read(
+            List<Path> places,
+            Map<String, String> environment,
+            Map<String, String> options,
+            List<InterfaceAddress> machine)
+            throws OperatingFault, IOException {
         List<HclDocument> files = new ArrayList<>();
         for (Path place : places) {
             for (Path file : filesOf(place)) {
@@ -75,12 +87,12 @@ public final class AgentConfigReader {
             }
         }
         ConfigSources sources = new ConfigSources(files, environment, options);
-        AgentConfig config = new AgentConfigReader(sources).config();
+        AgentConfig config = new AgentConfigReader(sources, machine).config();
         List<String> problems = sources.problems();
         if (!problems.isEmpty() || config == null) {
             throw new OperatingFault(String.join(System.lineSeparator(), problems));
         }
-        return new Reading(config, sources.settings());
+        return new Reading(config, sources.settings(), sources.warnings());
     }
 
     private static List<Path> filesOf(Path place) throws IOException, OperatingFault {
@@ -116,15 +128,21 @@ public final class AgentConfigReader {
         }
         TlsConfig.Pem tls = tls(root.section("tls"));
         ConfigSection ports = root.section("ports");
-        HostAddress http = bound("ports.http", ports.whole("http", 1, PORT_MAX, HTTP_PORT));
+        HostAddress http = bound("http", ports.whole("http", 1, PORT_MAX, HTTP_PORT));
         Server server = server(region, ports, root.section("server"));
         HostAddress advertised = advertised(http, server);
-        Client client = client(root.section("client"), server, drivers(), tls);
-        if (server == null && client == null) {
+        Client client = new ClientSection(root, addresses).read(server, tls);
+        if (client == null && !root.section("server").flag("enabled", false)) {
             sources.breach("the agent is neither a server nor a client: set server.enabled or client.enabled");
         }
         Limits limits = limits(root.section("limits"));
         System.Logger.Level logLevel = logLevel();
+        for (String service : List.of("rpc", "serf")) {
+            root.section("advertise")
+                    .ignore(service, "servers are reached at their address in server.members and the port after it");
+            root.section("addresses").ignore(service, "only a server listens there");
+        }
+        NomadSettings.judge(root);
         return sources.problems().isEmpty()
                 ? new AgentConfig(
                         region,
@@ -167,29 +185,44 @@ public final class AgentConfigReader {
         }
     }
 
-    private HostAddress bound(String what, int port) {
-        String host = bindHost.indexOf(':') >= 0 && !bindHost.startsWith("[") ? "[" + bindHost + "]" : bindHost;
+    /** Where {@code service} listens: at its entry in {@code addresses}, or else at {@code bind_addr}. */
+    private HostAddress bound(String service, int port) {
+        ConfigSection overrides = root.section("addresses");
+        List<String> hosts = List.of(addresses.text(overrides, service, "").split(" ", -1));
+        boolean isOverridden = !hosts.get(0).isEmpty();
+        ConfigSection section = isOverridden ? overrides : root;
+        String name = isOverridden ? service : "bind_addr";
+        String host = isOverridden ? hosts.get(0) : bindHost;
+        if (hosts.size() > 1) {
+            overrides.warn(service, "has several addresses; the agent listens only at " + host);
+        }
         HostAddress address = HostAddress.parse(host, port);
-        if (address == null) {
-            root.problem("bind_addr", "must be an address of this machine, without a port");
+        if (address == null || address.port() != port) {
+            section.problem(name, "must be an address of this machine, without a port");
             return new HostAddress("127.0.0.1", port);
         }
-        if (!isPermitted(address)) {
-            root.problem("bind_addr", "must be a loopback address for " + what + ", as there is no tls section");
+        if (!addresses.isPermitted(address)) {
+            section.problem(
+                    name,
+                    "must be a loopback address, as there is no tls section; steppe tls create makes certificates");
         }
         return address;
-    }
-
-    /** Without TLS, nothing may leave this machine. */
-    private boolean isPermitted(HostAddress address) {
-        return hasTls || address.isLoopback();
     }
 
     private static TlsConfig.@Nullable Pem tls(ConfigSection section) {
         String authorities = section.text("ca_file", "");
         String certificate = section.text("cert_file", "");
         String key = section.text("key_file", "");
-        if (authorities.isEmpty() && certificate.isEmpty() && key.isEmpty()) {
+        boolean hasFiles = !(authorities.isEmpty() && certificate.isEmpty() && key.isEmpty());
+        for (String service : List.of("http", "rpc")) {
+            boolean isWanted = section.flag(service, hasFiles);
+            if (isWanted && !hasFiles) {
+                section.problem(service, "is true, but tls needs ca_file, cert_file and key_file");
+            } else if (!isWanted && hasFiles) {
+                section.warn(service, "is ignored: with certificates, every connection uses TLS");
+            }
+        }
+        if (!hasFiles) {
             return null;
         }
         Map<String, String> files = Map.of("ca_file", authorities, "cert_file", certificate, "key_file", key);
@@ -204,36 +237,60 @@ public final class AgentConfigReader {
     private HostAddress advertised(HostAddress http, @Nullable Server server) {
         ConfigSection section = root.section("advertise");
         String text = section.text("http", "");
-        HostAddress address = text.isEmpty() ? http : HostAddress.parse(text, http.port());
-        if (address == null || !isPermitted(address)) {
-            section.problem("http", address == null ? "must be HOST or HOST:PORT" : beyond(address));
+        if (!text.isEmpty()) {
+            return Objects.requireNonNullElse(addresses.reached(section, "http", text, http.port()), http);
+        }
+        if (!http.isWildcard()) {
             return http;
         }
-        if (text.isEmpty() && (bindHost.equals("0.0.0.0") || bindHost.equals("::"))) {
-            HostAddress own = server == null ? null : server.members().get(server.id());
-            if (own == null) {
-                section.problem("http", "is missing: " + bindHost + " is no address at which others reach this agent");
-            } else {
-                return new HostAddress(own.host(), http.port());
-            }
+        HostAddress own = server == null ? null : server.members().get(server.id());
+        HostAddress address = own == null ? null : new HostAddress(own.host(), http.port());
+        if (address == null || address.isWildcard()) {
+            HostAddress detected = addresses.privateAddress(http.port());
+            address = detected == null ? address : detected;
         }
-        return address;
+        if (address == null) {
+            section.problem("http", "is missing: " + http.host() + " is no address at which others reach this agent");
+        }
+        return Objects.requireNonNullElse(address, http);
     }
 
-    private static String beyond(HostAddress address) {
-        return "is at " + address.host() + ", and connections beyond this machine need a tls section";
+    /** Where the only server of a region is reached: at {@code advertise.rpc}, or else where it listens. */
+    private HostAddress onlyMember(int port) {
+        ConfigSection section = root.section("advertise");
+        String text = section.text("rpc", "");
+        HostAddress address = text.isEmpty() ? null : addresses.server(section, "rpc", text, port);
+        return address == null ? bound("rpc", port) : address;
+    }
+
+    /** Nomad's servers find each other. A server that ignored this would start a region of its own. */
+    private static void checkJoining(ConfigSection server, boolean hasMembers, boolean isAlone) {
+        for (ConfigSection section : List.of(server, server.section("server_join"))) {
+            for (String name : List.of("retry_join", "start_join")) {
+                if (section.texts(name).isEmpty()) {
+                    continue;
+                }
+                if (hasMembers || isAlone) {
+                    section.warn(name, "is ignored: servers know each other from server.members and other_region");
+                } else {
+                    section.problem(name, "cannot be honoured: " + NAME_THE_SERVERS);
+                }
+            }
+        }
     }
 
     private @Nullable Server server(String region, ConfigSection ports, ConfigSection section) {
         boolean isEnabled = section.flag("enabled", false);
         int id = section.whole("id", 1, MEMBER_MAX, 1);
         SortedMap<Integer, HostAddress> members = members(section);
-        int expected = section.whole("bootstrap_expect", 1, MEMBER_MAX, Math.max(1, members.size()));
-        if (isEnabled && members.isEmpty()) {
-            members.put(id, new HostAddress(bindHost, ports.whole("rpc", 1, PORT_MAX - 1, RPC_PORT)));
+        boolean hasMembers = !members.isEmpty();
+        int expected = section.whole("bootstrap_expect", 0, MEMBER_MAX, 0);
+        checkJoining(section, hasMembers, expected == 1 || !isEnabled);
+        if (isEnabled && !hasMembers) {
+            members.put(id, onlyMember(ports.whole("rpc", 1, PORT_MAX - 1, RPC_PORT)));
         }
         HostAddress own = members.get(id);
-        int rpcPort = ports.whole("rpc", 1, PORT_MAX - 1, own == null ? RPC_PORT : own.port());
+        int rpcPort = ports.whole("rpc", 1, PORT_MAX - 1, own == null || !hasMembers ? RPC_PORT : own.port());
         int serfPort = ports.whole("serf", 1, PORT_MAX, rpcPort + 1);
         SortedMap<String, OtherRegion> others = others(region);
         String keyFile = section.text("variables_key_file", "");
@@ -256,16 +313,21 @@ public final class AgentConfigReader {
                                     ? "one that joins names those of the region and itself"
                                     : "a region begins with 1, 3, 5 or 7"));
         }
-        if (expected != members.size()) {
-            section.problem("bootstrap_expect", "is " + expected + ", and server.members has " + members.size());
+        if (expected > 0 && expected != members.size()) {
+            section.problem(
+                    "bootstrap_expect",
+                    "is " + expected
+                            + (hasMembers
+                                    ? ", and server.members has " + members.size()
+                                    : ", but " + NAME_THE_SERVERS));
         }
-        boolean isDirect = own.host().equals(bindHost);
+        Listening listening = new Listening(bound("rpc", rpcPort), bound("serf", serfPort));
+        boolean isDirect = own.host().equals(listening.log().host());
         if (isDirect && (rpcPort != own.port() || serfPort != rpcPort + 1)) {
             ports.problem(
                     serfPort == rpcPort + 1 ? "rpc" : "serf",
                     "does not fit to server.members, where this server has " + own + " and the port after it");
         }
-        Listening listening = new Listening(bound("ports.rpc", rpcPort), bound("ports.serf", serfPort));
         return new Server(
                 id,
                 members,
@@ -282,14 +344,10 @@ public final class AgentConfigReader {
         section.textMap(MEMBERS).forEach((key, text) -> {
             boolean isId = key.length() <= 3 && !key.isEmpty() && key.chars().allMatch(one -> one >= '0' && one <= '9');
             int id = isId ? Integer.parseInt(key) : 0;
-            HostAddress address = HostAddress.parse(text, RPC_PORT);
+            HostAddress address = addresses.server(section, MEMBERS, text, RPC_PORT);
             if (id < 1 || id > MEMBER_MAX) {
                 section.problem(MEMBERS, "has the id " + key + "; ids are numbers from 1 to " + MEMBER_MAX);
-            } else if (address == null || address.port() == PORT_MAX) {
-                section.problem(MEMBERS, "has the address " + text + "; write HOST or HOST:PORT");
-            } else if (!isPermitted(address)) {
-                section.problem(MEMBERS, beyond(address));
-            } else {
+            } else if (address != null) {
                 members.put(id, address);
             }
         });
@@ -301,7 +359,6 @@ public final class AgentConfigReader {
         root.labelled("other_region").forEach((name, section) -> {
             SortedMap<Integer, HostAddress> members = members(section);
             String text = section.text("http", "");
-            HostAddress http = HostAddress.parse(text, HTTP_PORT);
             if (name.equals(region)) {
                 return; // The agents of all regions may share a file.
             }
@@ -310,118 +367,9 @@ public final class AgentConfigReader {
             } else if (members.isEmpty()) {
                 section.problem(MEMBERS, "is missing: name the servers of the region");
             }
-            if (!text.isEmpty() && (http == null || !isPermitted(http))) {
-                section.problem("http", http == null ? "must be HOST or HOST:PORT" : beyond(http));
-            }
-            others.put(name, new OtherRegion(members, text.isEmpty() ? null : http));
+            HostAddress http = text.isEmpty() ? null : addresses.reached(section, "http", text, HTTP_PORT);
+            others.put(name, new OtherRegion(members, http));
         });
         return others;
-    }
-
-    private Map<String, Map<String, String>> drivers() {
-        Map<String, Map<String, String>> drivers = new TreeMap<>();
-        SortedMap<String, DriverValidator> installed = DriverValidator.installed();
-        root.labelled("plugin").forEach((name, section) -> {
-            SortedMap<String, String> options = section.textMap("config");
-            DriverValidator driver = installed.get(name);
-            if (driver != null) {
-                options.forEach((option, value) -> checkOption(section, driver.options(), option, value));
-            }
-            drivers.put(name, options);
-        });
-        return drivers;
-    }
-
-    private static void checkOption(ConfigSection plugin, List<DriverOption> known, String name, String value) {
-        for (DriverOption option : known) {
-            if (option.name().equals(name)) {
-                if (!option.accepts().test(value)) {
-                    plugin.problem("config", "has " + name + " = \"" + value + "\"; it must be " + option.expected());
-                }
-                return;
-            }
-        }
-        List<String> names = known.stream().map(DriverOption::name).toList();
-        plugin.problem("config", "has no option " + name + NearestName.advice(name, names, "remove it"));
-    }
-
-    /** The certificate of a client beside a server; the authorities are those of the agent. */
-    private static TlsConfig.@Nullable Pem clientTls(ConfigSection section, TlsConfig.@Nullable Pem agentTls) {
-        String certificate = section.text("cert_file", "");
-        String key = section.text("key_file", "");
-        if (certificate.isEmpty() && key.isEmpty()) {
-            return null;
-        }
-        if (agentTls == null || certificate.isEmpty() || key.isEmpty()) {
-            section.problem("cert_file", "needs client.tls.key_file beside it, and the tls section of the agent");
-            return null;
-        }
-        return new TlsConfig.Pem(agentTls.authorities(), Path.of(certificate), Path.of(key));
-    }
-
-    private static SortedMap<String, AgentConfig.HostVolume> volumes(ConfigSection section) {
-        SortedMap<String, AgentConfig.HostVolume> volumes = new TreeMap<>();
-        section.labelled("host_volume").forEach((name, volume) -> {
-            String path = volume.text("path", "");
-            boolean isReadOnly = volume.flag("read_only", false);
-            if (path.startsWith("/") && path.indexOf('\0') < 0) {
-                volumes.put(name, new AgentConfig.HostVolume(Path.of(path).normalize(), isReadOnly));
-            } else {
-                volume.problem("path", path.isEmpty() ? "is missing: name a directory" : "must begin with /");
-            }
-        });
-        return volumes;
-    }
-
-    private @Nullable Client client(
-            ConfigSection section,
-            @Nullable Server server,
-            Map<String, Map<String, String>> drivers,
-            TlsConfig.@Nullable Pem agentTls) {
-        boolean isEnabled = section.flag("enabled", false);
-        List<HostAddress> servers = new ArrayList<>();
-        for (String text : section.texts("servers")) {
-            HostAddress address = HostAddress.parse(text, RPC_PORT);
-            if (address == null || address.port() == PORT_MAX || !isPermitted(address)) {
-                section.problem(
-                        "servers",
-                        address == null || isPermitted(address)
-                                ? "has the address " + text + "; write HOST or HOST:PORT"
-                                : beyond(address));
-            } else {
-                servers.add(address);
-            }
-        }
-        String pool = section.text("node_pool", "default");
-        String nodeClass = section.text("node_class", "");
-        SortedMap<String, String> meta = section.textMap("meta");
-        ConfigSection kept = section.section("reserved");
-        Resources reserved = new Resources(
-                kept.whole("cpu", 0, ANY, 0), kept.whole("memory", 0, ANY, 0), kept.whole("disk", 0, ANY, 0));
-        Equipment.Ports usual = Equipment.Ports.DEFAULT;
-        PortRange dynamic = new PortRange(
-                section.whole("min_dynamic_port", 1, PORT_MAX, usual.dynamicMin()),
-                section.whole("max_dynamic_port", 1, PORT_MAX, usual.dynamicMax()));
-        SortedMap<String, AgentConfig.HostVolume> volumes = volumes(section);
-        TlsConfig.Pem tls = clientTls(section.section("tls"), agentTls);
-        if (!isEnabled) {
-            return null;
-        }
-        if (server != null && agentTls != null && tls == null) {
-            section.problem("tls", "is missing: a client needs a certificate of its own beside that of the server");
-        }
-        if (dynamic.first() > dynamic.last()) {
-            section.problem("min_dynamic_port", "must not be above client.max_dynamic_port");
-        }
-        if (pool.isEmpty() || pool.equals("all")) {
-            section.problem("node_pool", "must be the name of a pool; all stands for every pool");
-        }
-        if (servers.isEmpty() && server != null) {
-            servers.addAll(server.members().values());
-        }
-        if (servers.isEmpty()) {
-            section.problem("servers", "is missing: name the servers of the region");
-        }
-        return new Client(servers, pool, nodeClass, meta, reserved, dynamic, drivers, volumes, tls);
     }
 }

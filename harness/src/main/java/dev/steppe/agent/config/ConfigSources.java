@@ -8,10 +8,13 @@ import dev.steppe.hcl.NearestName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Map.Entry;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The places where settings may stand: options before the environment, the environment before files. */
@@ -27,6 +30,8 @@ final class ConfigSources {
     private final Map<String, DirectSetting> overrides = new LinkedHashMap<>();
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final List<String> breaches = new ArrayList<>();
+    private final Set<String> refusedPaths = new TreeSet<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     /** A setting outside of the files, as a document of its own. */
     record DirectSetting(String source, HclDocument document) {
@@ -81,6 +86,34 @@ final class ConfigSources {
         breaches.add(sentence);
     }
 
+    /** Whether the setting at {@code path}, or one inside it, was read. */
+    boolean isRead(String path) {
+        return isAtOrAbove(path, settings.keySet());
+    }
+
+    /** Records that a problem with the setting at {@code path} was reported. */
+    void refuse(String path) {
+        refusedPaths.add(path);
+    }
+
+    /** Whether the setting at {@code path}, or one inside it, has a problem that was reported. */
+    boolean isRefused(String path) {
+        return isAtOrAbove(path, refusedPaths);
+    }
+
+    private static boolean isAtOrAbove(String path, Set<String> paths) {
+        return paths.stream().anyMatch(other -> other.equals(path) || other.startsWith(path + "."));
+    }
+
+    void warn(String message) {
+        warnings.add(message);
+    }
+
+    /** What is taken, but does not work as it is written. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
     /** All settings that were read, in this order. */
     List<Setting> settings() {
         return List.copyOf(settings.values());
@@ -100,6 +133,6 @@ final class ConfigSources {
             }
         }
         all.addAll(breaches);
-        return all;
+        return all.stream().distinct().toList();
     }
 }

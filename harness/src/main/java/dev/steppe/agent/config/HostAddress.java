@@ -1,5 +1,6 @@
 package dev.steppe.agent.config;
 
+import dev.steppe.ip.IpNetwork;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,10 +9,13 @@ import org.jspecify.annotations.Nullable;
  * @param host a name or an address; one of IPv6 in brackets
  */
 public record HostAddress(String host, int port) {
-    private static final int PORT_MAX = 65_535;
+    static final int PORT_MAX = 65_535;
 
-    /** Reads {@code HOST} or {@code HOST:PORT}; null if it is neither. */
+    /** Reads {@code HOST} or {@code HOST:PORT}; null if it is neither. Without a port, IPv6 needs no brackets. */
     public static @Nullable HostAddress parse(String text, int usualPort) {
+        if (text.indexOf(':') >= 0 && IpNetwork.of(text + "/0") != null) {
+            return new HostAddress("[" + text + "]", usualPort);
+        }
         int colon = text.lastIndexOf(':');
         boolean hasPort = colon > text.lastIndexOf(']') && (text.indexOf(':') == colon || text.startsWith("["));
         String host = hasPort ? text.substring(0, colon) : text;
@@ -34,6 +38,11 @@ public record HostAddress(String host, int port) {
         return host.equals("localhost")
                 || host.equals("[::1]")
                 || (host.startsWith("127.") && host.chars().allMatch(one -> one == '.' || (one >= '0' && one <= '9')));
+    }
+
+    /** Whether all addresses of this machine are meant. */
+    boolean isWildcard() {
+        return host.equals("0.0.0.0") || host.equals("[::]");
     }
 
     /** The port after this one, on the same host. */

@@ -3,17 +3,28 @@ package dev.steppe.agent.json;
 import dev.steppe.model.node.Equipment.PortRange;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Ports or cores, written as {@code 22,80,8500-8600}. */
-final class PortText {
+public final class PortText {
     private static final int PORT_MAX = 65_535;
     private static final String PORT = "[0-9]{1,5}";
 
     private PortText() {}
 
     static List<PortRange> ranges(ObjectReader owner, String name) {
-        List<PortRange> ranges = new ArrayList<>();
         String text = owner.text(name, "").replace(" ", "");
+        List<PortRange> ranges = parse(text);
+        if (ranges == null) {
+            owner.problem(name, "is " + JsonText.printable(text) + "; write numbers such as 22,80,8500-8600");
+        }
+        return ranges == null ? List.of() : ranges;
+    }
+
+    /** The ranges of {@code written}; null if it is no such list. */
+    public static @Nullable List<PortRange> parse(String written) {
+        List<PortRange> ranges = new ArrayList<>();
+        String text = written.replace(" ", "");
         if (text.isEmpty()) {
             return ranges;
         }
@@ -23,8 +34,7 @@ final class PortText {
             String end = ends[ends.length - 1];
             int last = end.matches(PORT) ? Integer.parseInt(end) : -1;
             if (first < 0 || last < first || last > PORT_MAX) {
-                owner.problem(name, "is " + JsonText.printable(text) + "; write numbers such as 22,80,8500-8600");
-                return List.of();
+                return null;
             }
             ranges.add(new PortRange(first, last));
         }

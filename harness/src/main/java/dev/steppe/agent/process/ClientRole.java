@@ -9,7 +9,6 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.cluster.GatewayClient;
 import dev.steppe.model.job.Resources;
-import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.IdleChoice;
@@ -78,7 +77,8 @@ final class ClientRole implements AutoCloseable {
                             volumes(own),
                             own.reserved(),
                             world.clock(),
-                            world.wallClock()),
+                            world.wallClock(),
+                            own.settings()),
                     declared(nodeId, instance, credentials, config, own),
                     session);
             AgentHost host = AgentHost.start(
@@ -119,15 +119,13 @@ final class ClientRole implements AutoCloseable {
             attributes.put(Node.CLIENT_ATTRIBUTE, Long.toString(memberId(nodeId, credentials)));
         }
         Node plain = Node.of(nodeId, config.datacenter(), new Resources(0, 0, 0));
-        Equipment.Ports ports = new Equipment.Ports(
-                own.dynamicPorts().first(), own.dynamicPorts().last(), List.of());
         return plain.toBuilder()
                 .name(config.name())
                 .nodeClass(own.nodeClass())
                 .nodePool(own.nodePool())
                 .meta(new TreeMap<>(own.meta()))
                 .attributes(attributes)
-                .equipment(plain.equipment().toBuilder().ports(ports).build())
+                .equipment(plain.equipment().toBuilder().ports(own.ports()).build())
                 .build();
     }
 

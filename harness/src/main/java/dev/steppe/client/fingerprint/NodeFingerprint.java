@@ -2,6 +2,7 @@ package dev.steppe.client.fingerprint;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.steppe.client.driver.DriverStatus;
+import dev.steppe.ip.InterfaceAddress;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
@@ -23,20 +24,27 @@ public final class NodeFingerprint {
 
     private final MachineFiles files;
     private final String gpuProgram;
+    private final MachineConfig config;
 
-    private NodeFingerprint(MachineFiles files, String gpuProgram) {
+    private NodeFingerprint(MachineFiles files, String gpuProgram, MachineConfig config) {
+        this.config = config;
         this.files = files;
         this.gpuProgram = gpuProgram;
     }
 
     /** Describes the machine on which it is called. */
     public static NodeFingerprint ofThisMachine() {
-        return new NodeFingerprint(new MachineFiles(Path.of("/")), GPU_PROGRAM);
+        return new NodeFingerprint(new MachineFiles(Path.of("/")), GPU_PROGRAM, MachineConfig.DETECTED);
     }
 
     /** Describes the machine whose files are below {@code root}, with another program that lists GPUs. */
     static NodeFingerprint of(Path root, String gpuProgram) {
-        return new NodeFingerprint(new MachineFiles(root), gpuProgram);
+        return new NodeFingerprint(new MachineFiles(root), gpuProgram, MachineConfig.DETECTED);
+    }
+
+    /** The same, but what {@code stated} says is not detected. */
+    public NodeFingerprint with(MachineConfig stated) {
+        return new NodeFingerprint(files, gpuProgram, stated);
     }
 
     /**
@@ -49,19 +57,33 @@ public final class NodeFingerprint {
      */
     public Node describe(Node declared, Resources reserved, Map<String, DriverStatus> drivers, Path directory)
             throws IOException {
-        Processors processors = Processors.of(files);
+        MachineConfig.Totals totals = config.totals();
+        Processors processors = Processors.of(files).withTotalMhz(totals.cpuMhz());
+        List<Integer> cores =
+                processors.ids().stream().filter(config.cores()::offers).toList();
+        long usableMhz =
+                (long) processors.totalMhz() * cores.size() / processors.ids().size();
         FileStore store = Files.getFileStore(directory);
-        long memoryBytes = memoryBytes();
+        long memoryBytes = totals.memoryMb() > 0 ? totals.memoryMb() * MIB : memoryBytes();
         long freeDiskBytes = store.getUsableSpace();
-        DefaultNetwork network = DefaultNetwork.of(files);
+        Equipment equipment = declared.equipment();
+        List<NodeNetwork> networks = equipment.networks().equals(Equipment.PLAIN.networks())
+                ? HostNetworks.of(config.networks(), InterfaceAddress.ofThisMachine())
+                : equipment.networks();
         SortedMap<String, String> attributes = new TreeMap<>();
         processors(processors, attributes);
+        attributes.put("cpu.reservablecores", Integer.toString(cores.size()));
+        attributes.put("cpu.usablecompute", Integer.toString(left(usableMhz, reserved.cpuMhz())));
         system(attributes);
         attributes.put("memory.totalbytes", Long.toString(memoryBytes));
         attributes.put("unique.storage.volume", store.name());
         attributes.put("unique.storage.bytestotal", Long.toString(store.getTotalSpace()));
         attributes.put("unique.storage.bytesfree", Long.toString(freeDiskBytes));
-        attributes.put("unique.network.ip-address", network.address());
+        networks.stream()
+                .flatMap(network -> network.addresses().stream())
+                .filter(address -> address.alias().equals(NodeNetwork.DEFAULT_ALIAS))
+                .findFirst()
+                .ifPresent(address -> attributes.put("unique.network.ip-address", address.address()));
         SortedMap<String, Boolean> health = new TreeMap<>();
         drivers.forEach((name, status) -> {
             if (status.detected()) {
@@ -70,28 +92,19 @@ public final class NodeFingerprint {
             }
         });
         attributes.putAll(declared.attributes());
-        Equipment equipment = declared.equipment();
-        boolean isPlain = equipment.networks().equals(Equipment.PLAIN.networks());
         return declared.toBuilder()
                 .attributes(attributes)
                 .capacity(new Resources(
-                        left(processors.totalMhz(), reserved.cpuMhz()),
+                        left(usableMhz, reserved.cpuMhz()),
                         left(memoryBytes / MIB, reserved.memoryMb()),
-                        left(freeDiskBytes / MIB, reserved.diskMb())))
+                        left(totals.diskMb() > 0 ? totals.diskMb() : freeDiskBytes / MIB, reserved.diskMb())))
                 .equipment(equipment.toBuilder()
                         .drivers(health)
-                        .cores(new Equipment.Cores(processors.ids(), processors.coreMhz()))
+                        .cores(new Equipment.Cores(cores, processors.coreMhz()))
                         .devices(NvidiaDevices.listedBy(gpuProgram))
-                        .networks(isPlain ? List.of(host(network)) : equipment.networks())
+                        .networks(networks)
                         .build())
                 .build();
-    }
-
-    private static NodeNetwork host(DefaultNetwork network) {
-        return new NodeNetwork(
-                "host",
-                network.device(),
-                List.of(new NodeNetwork.Address(NodeNetwork.DEFAULT_ALIAS, network.address(), List.of())));
     }
 
     private static int left(long total, int reserved) {
@@ -101,9 +114,8 @@ public final class NodeFingerprint {
     private static void processors(Processors processors, Map<String, String> attributes) {
         String arch = System.getProperty("os.arch", "");
         attributes.put("cpu.arch", arch.equals("aarch64") ? "arm64" : arch);
-        attributes.put("cpu.frequency", Integer.toString(processors.coreMhz()));
+        attributes.put("cpu.frequency", Integer.toString(processors.frequencyMhz()));
         attributes.put("cpu.numcores", Integer.toString(processors.ids().size()));
-        attributes.put("cpu.reservablecores", Integer.toString(processors.ids().size()));
         attributes.put("cpu.totalcompute", Integer.toString(processors.totalMhz()));
         if (!processors.model().isEmpty()) {
             attributes.put("cpu.modelname", processors.model());

@@ -7,10 +7,11 @@ import java.util.List;
  * The cores that this process may use.
  *
  * @param ids ascending
- * @param coreMhz speed of one core
+ * @param frequencyMhz speed of one core
+ * @param totalMhz CPU shares of all cores
  * @param model as its maker calls it; may be empty
  */
-record Processors(List<Integer> ids, int coreMhz, String model) {
+record Processors(List<Integer> ids, int frequencyMhz, int totalMhz, String model) {
     private static final int UNKNOWN_MHZ = 1_000;
     private static final String FREQUENCY = "sys/devices/system/cpu/cpu0/cpufreq/";
 
@@ -24,11 +25,18 @@ record Processors(List<Integer> ids, int coreMhz, String model) {
         int kilohertz = Math.max(number(files.line(FREQUENCY + "base_frequency")), 0);
         kilohertz = kilohertz > 0 ? kilohertz : number(files.line(FREQUENCY + "cpuinfo_max_freq"));
         int mhz = kilohertz > 0 ? kilohertz / 1_000 : number(files.value("proc/cpuinfo", "cpu MHz", ':'));
-        return new Processors(ids, mhz > 0 ? mhz : UNKNOWN_MHZ, files.value("proc/cpuinfo", "model name", ':'));
+        mhz = mhz > 0 ? mhz : UNKNOWN_MHZ;
+        return new Processors(ids, mhz, ids.size() * mhz, files.value("proc/cpuinfo", "model name", ':'));
     }
 
-    int totalMhz() {
-        return ids.size() * coreMhz;
+    /** The same with the shares that an operator states; 0 keeps the detected ones. */
+    Processors withTotalMhz(int statedMhz) {
+        return statedMhz > 0 ? new Processors(ids, frequencyMhz, statedMhz, model) : this;
+    }
+
+    /** CPU shares of one core. */
+    int coreMhz() {
+        return totalMhz / ids.size();
     }
 
     /** A list such as {@code 0-3,8}. */

@@ -62,7 +62,7 @@ final class AgentConfigReaderTest {
         assertRefused("has no option allow_privilegd", docker.formatted("allow_privilegd = true"));
         assertRefused("it must be true or false", docker.formatted("allow_privileged = \"yes\""));
         assertRefused("it must be a Unix socket", docker.formatted("endpoint = \"tcp://127.0.0.1:2375\""));
-        assertRefused("has no option no_pivot_root", SERVER + "plugin \"exec\" { config { no_pivot_root = true } }");
+        assertRefused("has no option no_pivot", SERVER + "plugin \"exec\" { config { no_pivot = true } }");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.steppe.hcl;
+package dev.steppe.ip;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param first address
  * @param length of the prefix in bits
  */
-record IpNetwork(int bits, BigInteger first, int length) {
+public record IpNetwork(int bits, BigInteger first, int length) {
     private static final int IPV4_BITS = 32;
 
     /** The network that {@code text} writes as {@code address/length}; null if it is none. */
-    static @Nullable IpNetwork of(String text) {
+    public static @Nullable IpNetwork of(String text) {
         int slash = text.indexOf('/');
         String address = slash < 0 ? "" : text.substring(0, slash);
         byte[] bytes = bytes(address);
@@ -57,16 +57,36 @@ record IpNetwork(int bits, BigInteger first, int length) {
         return bytes;
     }
 
-    int hostBits() {
+    /** The network that contains only {@code address}. */
+    public static IpNetwork of(InetAddress address) {
+        int bits = address.getAddress().length * Byte.SIZE;
+        return new IpNetwork(bits, new BigInteger(1, address.getAddress()), bits);
+    }
+
+    /** Whether the addresses have 32 bits. */
+    public boolean isIpv4() {
+        return bits == IPV4_BITS;
+    }
+
+    /** Whether all addresses of {@code other} are in this network. */
+    public boolean contains(IpNetwork other) {
+        return bits == other.bits
+                && length <= other.length
+                && first.shiftRight(hostBits()).equals(other.first.shiftRight(hostBits()));
+    }
+
+    /** The bits of an address after the prefix. */
+    public int hostBits() {
         return bits - length;
     }
 
-    String text() {
+    /** As {@code address/length}. */
+    public String text() {
         return address() + "/" + length;
     }
 
     /** The first address; of IPv6 with the longest run of zeros left out. */
-    String address() {
+    public String address() {
         int step = bits == IPV4_BITS ? Byte.SIZE : Short.SIZE;
         int count = bits / step;
         int[] parts = new int[count];

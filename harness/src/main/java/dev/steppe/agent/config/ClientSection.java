@@ -1,0 +1,175 @@
+package dev.steppe.agent.config;
+
+import dev.steppe.agent.config.AgentConfig.Client;
+import dev.steppe.agent.config.AgentConfig.Server;
+import dev.steppe.client.ClientSettings;
+import dev.steppe.client.fingerprint.MachineConfig;
+import dev.steppe.client.fingerprint.MachineConfig.HostNetwork;
+import dev.steppe.ip.IpNetwork;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Equipment;
+import dev.steppe.transport.tls.TlsConfig;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the {@code client} block of an agent. */
+final class ClientSection {
+    private static final int ANY = Integer.MAX_VALUE;
+    private static final String SERVERS = "servers";
+
+    private final ConfigSection section;
+    private final Addresses addresses;
+    private final DriverSections drivers;
+
+    ClientSection(ConfigSection root, Addresses addresses) {
+        section = root.section("client");
+        this.addresses = addresses;
+        drivers = new DriverSections(root);
+    }
+
+    /** Null if the agent is no client. */
+    @Nullable
+    Client read(@Nullable Server server, TlsConfig.@Nullable Pem agentTls) {
+        boolean isEnabled = section.flag("enabled", false);
+        List<HostAddress> servers = servers();
+        String pool = section.text("node_pool", "default");
+        String nodeClass = section.text("node_class", "");
+        SortedMap<String, String> meta = section.mergedMap("meta");
+        ConfigSection kept = section.section("reserved");
+        Resources reserved = new Resources(
+                kept.whole("cpu", 0, ANY, 0), kept.whole("memory", 0, ANY, 0), kept.whole("disk", 0, ANY, 0));
+        Equipment.Ports ports = new Equipment.Ports(
+                section.whole("min_dynamic_port", 1, HostAddress.PORT_MAX, Equipment.Ports.DEFAULT.dynamicMin()),
+                section.whole("max_dynamic_port", 1, HostAddress.PORT_MAX, Equipment.Ports.DEFAULT.dynamicMax()),
+                kept.ranges("reserved_ports"));
+        SortedMap<String, AgentConfig.HostVolume> volumes = volumes();
+        TlsConfig.Pem tls = tls(agentTls);
+        ClientSettings settings = settings();
+        if (!isEnabled) {
+            return null;
+        }
+        if (server != null && agentTls != null && tls == null) {
+            section.problem("tls", "is missing: a client needs a certificate of its own beside that of the server");
+        }
+        if (ports.dynamicMin() > ports.dynamicMax()) {
+            section.problem("min_dynamic_port", "must not be above client.max_dynamic_port");
+        }
+        if (pool.isEmpty() || pool.equals("all")) {
+            section.problem("node_pool", "must be the name of a pool; all stands for every pool");
+        }
+        if (servers.isEmpty() && server != null) {
+            servers.addAll(server.members().values());
+        }
+        if (servers.isEmpty() && !section.hasProblem(SERVERS) && !section.hasProblem("server_join")) {
+            section.problem(
+                    SERVERS, "is missing: name the servers of the region; Steppe asks neither Consul nor a cloud");
+        }
+        return new Client(servers, pool, nodeClass, meta, reserved, ports, drivers.options(), volumes, tls, settings);
+    }
+
+    private ClientSettings settings() {
+        ClientSettings defaults = ClientSettings.DEFAULT;
+        return ClientSettings.builder()
+                .machine(machine())
+                .disabledDrivers(drivers.disabled())
+                .killTimeoutMaxMs(section.timeMs("max_kill_timeout", defaults.killTimeoutMaxMs()))
+                .build();
+    }
+
+    private List<HostAddress> servers() {
+        List<HostAddress> servers = new ArrayList<>();
+        addServers(section, SERVERS, servers);
+        addServers(section.section("server_join"), "retry_join", servers);
+        return servers;
+    }
+
+    private void addServers(ConfigSection owner, String name, List<HostAddress> servers) {
+        for (String text : owner.texts(name)) {
+            if (text.contains("provider=") || text.startsWith("exec=")) {
+                // The text may hold credentials.
+                owner.warn(name, "has an entry that is ignored: Steppe does not ask a cloud for its servers");
+                continue;
+            }
+            HostAddress address = addresses.server(owner, name, text, AgentConfigReader.RPC_PORT);
+            if (address != null && !servers.contains(address)) {
+                servers.add(address);
+            }
+        }
+    }
+
+    private MachineConfig machine() {
+        String family = section.text("preferred_address_family", "");
+        if (!List.of("", "ipv4", "ipv6").contains(family)) {
+            section.problem("preferred_address_family", "must be ipv4 or ipv6");
+        }
+        SortedMap<String, HostNetwork> hostNetworks = new TreeMap<>();
+        section.labelled("host_network").forEach((name, network) -> hostNetworks.put(name, hostNetwork(network)));
+        return new MachineConfig(
+                new MachineConfig.Networks(
+                        addresses.text(section, "network_interface", ""), family.equals("ipv6"), hostNetworks),
+                new MachineConfig.Totals(
+                        section.whole("cpu_total_compute", 0, ANY, 0),
+                        section.whole("memory_total_mb", 0, ANY, 0),
+                        section.whole("disk_total_mb", 0, ANY, 0)),
+                new MachineConfig.Cores(
+                        cores(section, "reservable_cores"), cores(section.section("reserved"), "cores")));
+    }
+
+    private static List<Integer> cores(ConfigSection owner, String name) {
+        return owner.ranges(name).stream()
+                .flatMap(range ->
+                        IntStream.rangeClosed(range.first(), range.last()).boxed())
+                .distinct()
+                .toList();
+    }
+
+    private HostNetwork hostNetwork(ConfigSection block) {
+        String cidr = addresses.text(block, "cidr", "");
+        HostNetwork network = new HostNetwork(
+                IpNetwork.of(cidr), addresses.text(block, "interface", ""), block.ranges("reserved_ports"));
+        if (!cidr.isEmpty() && network.cidr() == null) {
+            block.problem("cidr", "is " + cidr + "; write a network such as 10.0.0.0/8 or fd00::/64");
+        } else if (cidr.isEmpty() && network.device().isEmpty()) {
+            if (!block.hasProblem("cidr") && !block.hasProblem("interface")) {
+                block.problem("needs a cidr or an interface");
+            }
+        } else if (addresses.machine().stream().noneMatch(network::selects)) {
+            block.warn("selects no address of this machine: its ports are not placed here");
+        }
+        return network;
+    }
+
+    /** The certificate of a client beside a server; the authorities are those of the agent. */
+    private TlsConfig.@Nullable Pem tls(TlsConfig.@Nullable Pem agentTls) {
+        ConfigSection tls = section.section("tls");
+        String certificate = tls.text("cert_file", "");
+        String key = tls.text("key_file", "");
+        if (certificate.isEmpty() && key.isEmpty()) {
+            return null;
+        }
+        if (agentTls == null || certificate.isEmpty() || key.isEmpty()) {
+            tls.problem("cert_file", "needs client.tls.key_file beside it, and the tls section of the agent");
+            return null;
+        }
+        return new TlsConfig.Pem(agentTls.authorities(), Path.of(certificate), Path.of(key));
+    }
+
+    private SortedMap<String, AgentConfig.HostVolume> volumes() {
+        SortedMap<String, AgentConfig.HostVolume> volumes = new TreeMap<>();
+        section.labelled("host_volume").forEach((name, volume) -> {
+            String path = volume.text("path", "");
+            boolean isReadOnly = volume.flag("read_only", false);
+            if (path.startsWith("/") && path.indexOf('\0') < 0) {
+                volumes.put(name, new AgentConfig.HostVolume(Path.of(path).normalize(), isReadOnly));
+            } else {
+                volume.problem("path", path.isEmpty() ? "is missing: name a directory" : "must begin with /");
+            }
+        });
+        return volumes;
+    }
+}

@@ -1,0 +1,247 @@
+package dev.steppe.agent.config;
+
+import dev.steppe.hcl.NearestName;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The settings of Nomad's agent that Steppe does not act on. Each is ignored with a warning, or refused if an operator
+ * would otherwise rely on a protection that is not there. A setting that the agent has read is never judged here.
+ */
+final class NomadSettings {
+    private static final String NO_GOSSIP = "Steppe has no gossip; beyond one machine, TLS encrypts every connection";
+    private static final String FIXED = "Steppe has no such setting";
+    private static final String STRICT_TLS =
+            "with a tls section, every connection uses TLS 1.3, and both ends need a certificate";
+
+    /** Settings or blocks {@code names} of a section, separated by spaces; their content is not examined. */
+    private record Ignored(String section, String names, String reason) {}
+
+    /** A block that is ignored as a whole, with the names that it may contain. */
+    private record IgnoredBlock(String path, String names, String reason) {}
+
+    /** A setting that is refused if it is true; otherwise its block is judged as any other. */
+    private record Protection(String path, String advice) {}
+
+    private static final List<Protection> PROTECTIONS = List.of(
+            new Protection(
+                    "acl.enabled",
+                    "Steppe has no tokens, and every certificate of an operator has all rights. Restrict who has one,"
+                            + " and remove the acl block"),
+            new Protection("audit.enabled", "Steppe writes no audit log. Remove the audit block"),
+            new Protection("client.disable_remote_exec", "Steppe cannot refuse alloc exec. Remove it"));
+
+    private static final List<Ignored> IGNORED = List.of(
+            new Ignored("", "disable_update_check disable_anonymous_signature", "Steppe never looks for updates"),
+            new Ignored(
+                    "",
+                    "enable_syslog syslog_facility log_file log_json log_include_location log_rotate_bytes"
+                            + " log_rotate_duration log_rotate_max_files eventlog",
+                    "the log goes to standard error, as text"),
+            new Ignored("", "leave_on_interrupt leave_on_terminate", "an agent that stops remains a member"),
+            new Ignored("", "plugin_dir", "plugins are jars on STEPPE_CLASS_PATH"),
+            new Ignored("", "enable_debug http_api_response_headers rpc reporting sentinel", FIXED),
+            new Ignored("limits", "https_handshake_timeout rpc_handshake_timeout", FIXED),
+            new Ignored(
+                    "tls",
+                    "verify_server_hostname verify_https_client rpc_upgrade_mode tls_min_version tls_cipher_suites"
+                            + " tls_prefer_server_cipher_suites",
+                    STRICT_TLS),
+            new Ignored("server", "encrypt rejoin_after_leave", NO_GOSSIP),
+            new Ignored("server", "retry_interval retry_max", "servers try to reach each other for ever"),
+            new Ignored(
+                    "server", "default_scheduler_config", "set it with steppe operator scheduler set-config instead"),
+            new Ignored(
+                    "server",
+                    "authoritative_region data_dir enabled_schedulers enable_event_broker event_buffer_size"
+                            + " node_gc_threshold job_gc_interval job_gc_threshold eval_gc_threshold"
+                            + " batch_eval_gc_threshold deployment_gc_threshold csi_volume_claim_gc_interval"
+                            + " csi_volume_claim_gc_threshold csi_plugin_gc_threshold acl_token_gc_threshold"
+                            + " heartbeat_grace min_heartbeat_ttl failover_heartbeat_ttl max_heartbeats_per_second"
+                            + " license_path non_voting_server redundancy_zone upgrade_version plan_rejection_tracker"
+                            + " raft_boltdb raft_protocol raft_multiplier raft_snapshot_threshold"
+                            + " raft_snapshot_interval raft_trailing_logs root_key_gc_interval root_key_gc_threshold"
+                            + " root_key_rotation_threshold search job_max_priority job_default_priority job_max_count"
+                            + " job_max_source_size job_tracked_versions oidc_issuer start_timeout"
+                            + " deploy_query_rate_limit client_introduction",
+                    FIXED),
+            new Ignored("server.server_join", "retry_interval retry_max", "servers try to reach each other for ever"),
+            new Ignored("client.server_join", "retry_interval retry_max", "a client tries its servers for ever"),
+            new Ignored("client", "state_dir alloc_dir alloc_mounts_dir", "a client keeps everything in data_dir"),
+            new Ignored("client", "no_host_uuid", "the id of a node is always random"),
+            new Ignored(
+                    "client",
+                    "cni_path cni_config_dir bridge_network_name bridge_network_subnet bridge_network_subnet_ipv6"
+                            + " bridge_network_hairpin_mode",
+                    "tasks use the network of the host"),
+            new Ignored(
+                    "client",
+                    "network_speed cpu_disable_dmidecode disk_free_mb cgroup_parent bind_wildcard_default_host_network"
+                            + " gc_interval gc_disk_usage_threshold gc_inode_usage_threshold gc_max_allocs"
+                            + " gc_parallel_destroys gc_volumes_on_node_gc host_volumes_dir host_volume_plugin_dir"
+                            + " common_plugin_dir node_max_allocs nomad_service_discovery users artifact template"
+                            + " drain_on_shutdown fingerprint",
+                    FIXED));
+
+    private static final List<IgnoredBlock> IGNORED_BLOCKS = List.of(
+            new IgnoredBlock(
+                    "acl",
+                    "enabled token_ttl policy_ttl role_ttl replication_token token_min_expiration_ttl"
+                            + " token_max_expiration_ttl",
+                    "Steppe has no tokens"),
+            new IgnoredBlock("audit", "enabled sink filter", "Steppe writes no audit log"),
+            new IgnoredBlock(
+                    "autopilot",
+                    "cleanup_dead_servers last_contact_threshold max_trailing_logs min_quorum"
+                            + " server_stabilization_time enable_redundancy_zones disable_upgrade_migration"
+                            + " enable_custom_upgrades",
+                    "set it with steppe operator autopilot set-config instead"),
+            new IgnoredBlock(
+                    "consul",
+                    "name address allow_unauthenticated auth auto_advertise ca_file cert_file key_file"
+                            + " checks_use_advertise client_auto_join client_service_name client_http_check_name"
+                            + " client_failures_before_critical client_failures_before_warning server_auto_join"
+                            + " server_service_name server_http_check_name server_serf_check_name"
+                            + " server_rpc_check_name server_failures_before_critical server_failures_before_warning"
+                            + " grpc_address grpc_ca_file namespace share_ssl ssl tags timeout token verify_ssl"
+                            + " service_auth_method task_auth_method service_identity task_identity",
+                    "Steppe does not use Consul"),
+            new IgnoredBlock(
+                    "telemetry",
+                    "collection_interval disable_hostname use_node_name publish_allocation_metrics"
+                            + " publish_node_metrics include_alloc_metadata_in_metrics allowed_metadata_keys_in_metrics"
+                            + " filter_default prefix_filter disable_dispatched_job_summary_metrics"
+                            + " disable_quota_utilization_metrics disable_rpc_rate_metrics_labels"
+                            + " disable_allocation_hook_metrics in_memory_collection_interval"
+                            + " in_memory_retention_period statsite_address statsd_address datadog_address datadog_tags"
+                            + " prometheus_metrics circonus_api_token circonus_api_app circonus_api_url"
+                            + " circonus_submission_interval circonus_submission_url circonus_check_id"
+                            + " circonus_check_force_metric_activation circonus_check_instance_id"
+                            + " circonus_check_search_tag circonus_check_tags circonus_check_display_name"
+                            + " circonus_broker_id circonus_broker_select_tag",
+                    "metrics are always at /v1/metrics, and are sent nowhere"),
+            new IgnoredBlock(
+                    "ui", "enabled show_cli_hints content_security_policy consul vault label", "Steppe has no web UI"),
+            new IgnoredBlock(
+                    "vault",
+                    "name enabled address allow_unauthenticated ca_file ca_path cert_file key_file create_from_role"
+                            + " default_identity jwt_auth_backend_path namespace task_token_ttl tls_server_name"
+                            + " tls_skip_verify token",
+                    "Steppe does not use Vault"));
+
+    private static final String PROCESS_OPTIONS = "no_pivot_root no_cgroups default_pid_mode default_ipc_mode"
+            + " allow_caps denied_envvars denied_host_uids denied_host_gids";
+    /** Options of each driver; a name also stands for a block of that name. */
+    private static final Map<String, String> DRIVER_OPTIONS = Map.of(
+            "exec",
+            PROCESS_OPTIONS,
+            "java",
+            PROCESS_OPTIONS,
+            "raw_exec",
+            PROCESS_OPTIONS,
+            "qemu",
+            "image_paths args_allowlist emulators_allowlist",
+            "docker",
+            "auth.config auth.helper auth.helper_soft_fail tls.cert tls.key tls.ca gc.image gc.image_delay"
+                    + " gc.container gc.dangling_containers volumes.enabled volumes.selinuxlabel allow_caps"
+                    + " allow_runtimes extra_labels logging infra_image infra_image_pull_timeout"
+                    + " image_pull_timeout pull_activity_timeout pids_limit disable_log_collection"
+                    + " container_exists_attempts oom_score_adj nvidia_runtime windows_allow_insecure_container_admin",
+            "podman",
+            "auth.config auth.helper gc.container recover_stopped socket socket_path disable_log_collection"
+                    + " extra_labels logging client_http_timeout dns_servers volumes.enabled"
+                    + " volumes.selinuxlabel networking");
+
+    /** What a container of Nomad's may have unless the operator lists less. */
+    private static final List<String> DEFAULT_CAPABILITIES = words("audit_write chown dac_override fowner fsetid kill"
+            + " mknod net_bind_service setfcap setgid setpcap setuid sys_chroot");
+
+    private static final List<String> PLUGINS = words("podman qemu nvidia nvidia-gpu containerd-driver exec2 virt lxc"
+            + " rkt singularity firecracker-task-driver pot iis win_iis nspawn usb");
+
+    private NomadSettings() {}
+
+    private static List<String> words(String text) {
+        return List.of(text.split(" ", -1));
+    }
+
+    /** Judges what the files have of these settings; after the agent has read its own. */
+    static void judge(ConfigSection root) {
+        for (Protection protection : PROTECTIONS) {
+            ConfigSection section = root.parentOf(protection.path());
+            if (section.isUnreadAndTrue(lastName(protection.path()))) {
+                section.problem(lastName(protection.path()), "is true, but " + protection.advice());
+            }
+        }
+        if (root.section("client").isUnread("chroot_env")) {
+            root.section("client").problem("chroot_env", "cannot be honoured: tasks see the whole machine. Remove it");
+        }
+        root.labelled("keyring").forEach((provider, keyring) -> {
+            keyring.skipContent();
+            if (provider.equals("aead")) {
+                keyring.warn("is ignored: the keys of variables are in server.variables_key_file");
+            } else {
+                keyring.problem("cannot be honoured: the keys of variables are in a plain file. Put"
+                        + " server.variables_key_file on storage that you trust, and remove the block");
+            }
+        });
+        for (Ignored ignored : IGNORED) {
+            ConfigSection section = root.parentOf(ignored.section() + ".");
+            words(ignored.names()).forEach(name -> section.ignore(name, ignored.reason()));
+        }
+        for (IgnoredBlock block : IGNORED_BLOCKS) {
+            if (root.ignore(block.path(), block.reason())) {
+                words(block.names()).forEach(root.section(block.path())::isUnread);
+            }
+        }
+    }
+
+    private static String lastName(String path) {
+        return path.substring(path.lastIndexOf('.') + 1);
+    }
+
+    /** Whether {@code label} names a plugin that is made for Nomad. */
+    static boolean isPlugin(String label) {
+        return label.startsWith("nomad-") || PLUGINS.contains(label);
+    }
+
+    /** Judges an option in the setting {@code name} that {@code driver} does not have among {@code known}. */
+    static void judgeDriverOption(
+            ConfigSection section, String name, String driver, Map.Entry<String, String> option, List<String> known) {
+        String key = option.getKey();
+        List<String> nomads = words(DRIVER_OPTIONS.getOrDefault(driver, ""));
+        if (nomads.stream().noneMatch(other -> key.equals(other) || key.startsWith(other + "."))) {
+            List<String> names = new ArrayList<>(known);
+            names.addAll(nomads);
+            section.problem(name, "has no option " + key + NearestName.advice(key, names, "remove it"));
+        } else if (restricts(driver, key, option.getValue())) {
+            section.problem(name, "has " + key + ", a restriction that " + driver + " does not enforce: remove it");
+        } else {
+            section.warn(name, "has " + key + ", which is ignored: " + driver + " has no such option in Steppe");
+        }
+    }
+
+    private static boolean restricts(String driver, String option, String value) {
+        if (option.equals("allow_caps") && driver.equals("docker")) {
+            List<String> allowed = List.of(value.toLowerCase(Locale.ROOT)
+                    .replace("cap_", "")
+                    .replace(" ", "")
+                    .split(",", -1));
+            return !allowed.contains("all") && !allowed.containsAll(DEFAULT_CAPABILITIES);
+        }
+        return !value.isEmpty() && (option.startsWith("denied_host_") || option.endsWith("_allowlist"));
+    }
+
+    /** Judges a key of {@code client.options} that is not among {@code known}. Nomad takes any key there. */
+    static void judgeClientOption(ConfigSection client, String key, List<String> values, Collection<String> known) {
+        boolean deniesUsers = key.equals("user.denylist") || key.equals("user.blacklist");
+        if (deniesUsers && !List.of("root", "Administrator").containsAll(values)) {
+            client.problem("options", "has " + key + ", but Steppe denies tasks of exec no user but root: remove it");
+        } else {
+            client.warn("options", "has " + key + ", which is ignored" + NearestName.advice(key, known, "remove it"));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.steppe.client;
+
+import dev.steppe.client.fingerprint.MachineConfig;
+import java.util.Set;
+
+/**
+ * The settings of a client that have a default, as the {@code client} block of an agent states them.
+ *
+ * @param machine what is stated about the machine in place of what would be detected
+ * @param disabledDrivers drivers that the node does not offer
+ * @param killTimeoutMaxMs the limit of each task's {@code kill_timeout}
+ */
+public record ClientSettings(MachineConfig machine, Set<String> disabledDrivers, long killTimeoutMaxMs) {
+    /** Those of an empty block. */
+    public static final ClientSettings DEFAULT = builder().build();
+
+    /** Takes a copy. */
+    public ClientSettings {
+        disabledDrivers = Set.copyOf(disabledDrivers);
+    }
+
+    /** A builder that starts with the defaults. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** Builds settings. Used by one thread. */
+    public static final class Builder {
+        private MachineConfig machine = MachineConfig.DETECTED;
+        private Set<String> disabledDrivers = Set.of();
+        private long killTimeoutMaxMs = Long.MAX_VALUE;
+
+        private Builder() {}
+
+        public Builder machine(MachineConfig value) {
+            machine = value;
+            return this;
+        }
+
+        public Builder disabledDrivers(Set<String> value) {
+            disabledDrivers = value;
+            return this;
+        }
+
+        public Builder killTimeoutMaxMs(long value) {
+            killTimeoutMaxMs = value;
+            return this;
+        }
+
+        public ClientSettings build() {
+            return new ClientSettings(machine, disabledDrivers, killTimeoutMaxMs);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package dev.steppe.agent.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.agent.config.AgentConfigReader.Reading;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.client.fingerprint.MachineConfig;
+import dev.steppe.ip.TestMachine;
+import dev.steppe.model.node.Equipment.PortRange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Configurations that were written for Nomad's agent. */
+final class NomadConfigTest {
+    private static final String BOTH = "data_dir = \"d\"\nserver { enabled = true }\nclient { enabled = true }\n";
+    private static final String TLS = "tls {\n ca_file = \"ca\"\n cert_file = \"c\"\n key_file = \"k\"\n}\n";
+
+    @TempDir
+    private Path directory;
+
+    private Reading read(String content) throws OperatingFault, IOException {
+        Files.writeString(directory.resolve("a.hcl"), content);
+        return AgentConfigReader.read(List.of(directory), Map.of(), Map.of(), TestMachine.ADDRESSES);
+    }
+
+    private AgentConfig.Client client(String content) throws OperatingFault, IOException {
+        return Objects.requireNonNull(read(content).config().client());
+    }
+
+    private void assertRefused(String message, String content) {
+        String text = String.valueOf(
+                assertThrows(OperatingFault.class, () -> read(content)).getMessage());
+        assertTrue(text.contains(message), text);
+        assertEquals(1, text.lines().count(), text);
+    }
+
+    @Test
+    void warnsOnceOfEachHarmlessSetting() throws Exception {
+        Reading reading = read(BOTH + """
+                disable_update_check = true
+                consul { address = "127.0.0.1:8500" }
+                consul { name = "other" }
+                acl { enabled = false }
+                server { encrypt = "secret" }
+                plugin "exec" { config { no_pivot_root = true } }
+                plugin "nomad-device-nvidia" { config { enabled = true } }
+                """);
+        List<String> places = reading.warnings().stream()
+                .map(warning -> warning.substring(warning.indexOf("a.hcl"), warning.indexOf(" is ignored")))
+                .sorted()
+                .toList();
+        assertEquals(
+                List.of(
+                        "a.hcl:10: plugin.nomad-device-nvidia",
+                        "a.hcl:4: disable_update_check",
+                        "a.hcl:5: consul",
+                        "a.hcl:7: acl",
+                        "a.hcl:8: server.encrypt",
+                        "a.hcl:9: plugin.exec.config has no_pivot_root, which"),
+                places);
+        assertEquals(List.of(), read(BOTH).warnings());
+    }
+
+    @Test
+    void refusesMisspeltSettingsAlsoInIgnoredBlocks() {
+        assertRefused("did you mean telemetry?", BOTH + "telemetri {}");
+        assertRefused("did you mean prometheus_metrics?", BOTH + "telemetry { promethus_metrics = true }");
+        assertRefused("did you mean network_interface?", BOTH + "client { network_interfase = \"lo\" }");
+        assertRefused("did you mean docker?", BOTH + "plugin \"dokcer\" {}");
+        assertRefused("did you mean gc.image?", BOTH + "plugin \"docker\" { config { gc { imag = true } } }");
+    }
+
+    @Test
+    void refusesProtectionsThatWouldBeMissing() {
+        assertRefused("acl.enabled is true, but Steppe has no tokens", BOTH + "acl { enabled = true }");
+        assertRefused("keyring.awskms cannot be honoured", BOTH + "keyring \"awskms\" { region = \"r\" }");
+        assertRefused("tls.rpc is true, but tls needs ca_file", BOTH + "tls { rpc = true }");
+        assertRefused("has user.denylist", BOTH + "client { options = { \"user.denylist\" = \"root,admin\" } }");
+    }
+
+    @Test
+    void refusesAServerThatExpectsToDiscoverOthers() throws Exception {
+        String joining = BOTH + "server { server_join { retry_join = [\"127.0.0.2\"] } }\n";
+        assertRefused("retry_join cannot be honoured: servers do not discover each other", joining);
+        assertRefused("is 3, but servers do not discover each other", BOTH + "server { bootstrap_expect = 3 }");
+        assertEquals(
+                1, read(joining + "server { bootstrap_expect = 1 }").warnings().size());
+    }
+
+    @Test
+    void honoursTheSettingsOfAClientUnderNomadsNames() throws Exception {
+        Files.writeString(directory.resolve("b.json"), "{\"client\": {\"meta\": {\"rack\": \"r1\"}}}");
+        AgentConfig.Client client = client("""
+                data_dir = "d"
+                client {
+                  enabled = true
+                  server_join { retry_join = ["127.0.0.2", "::1", "127.0.0.3:5000"] }
+                  meta { owner = "ops" }
+                  options = { "driver.raw_exec.enable" = "1", "driver.denylist" = "java, docker" }
+                  reserved {
+                    reserved_ports = "22,8500-8600"
+                    cores = "0-1"
+                  }
+                  max_kill_timeout = "2m"
+                  cpu_total_compute = 9000
+                  network_interface = "{{ GetPrivateInterfaces | attr \\"name\\" }}"
+                }
+                """);
+        assertEquals(
+                "[127.0.0.2:4647, [::1]:4647, 127.0.0.3:5000]", client.servers().toString());
+        assertEquals(Map.of("owner", "ops", "rack", "r1"), client.meta());
+        assertEquals(Map.of("raw_exec", Map.of("enabled", "true")), client.drivers());
+        assertEquals(
+                List.of(new PortRange(22, 22), new PortRange(8_500, 8_600)),
+                client.ports().reserved());
+        assertEquals(Set.of("docker", "java"), client.settings().disabledDrivers());
+        assertEquals(120_000, client.settings().killTimeoutMaxMs());
+        MachineConfig machine = client.settings().machine();
+        assertEquals(List.of(0, 1), machine.cores().reserved());
+        assertEquals(9_000, machine.totals().cpuMhz());
+        assertEquals("eth1", machine.networks().device());
+    }
+
+    @Test
+    void listensAndAdvertisesWhereTemplatesSay() throws Exception {
+        AgentConfig config = read(TLS + """
+                data_dir = "d"
+                bind_addr = "{{ GetPrivateIP }}"
+                addresses { http = "::" }
+                advertise { rpc = "{{ GetInterfaceIP `eth0` }}:5647" }
+                server { enabled = true }
+                """).config();
+        AgentConfig.Server server = Objects.requireNonNull(config.server());
+        assertEquals("[::]:4646", config.http().toString());
+        assertEquals("10.0.1.5:4647", server.listening().log().toString());
+        assertEquals("{1=203.0.113.7:5647}", server.members().toString());
+        String client = "data_dir = \"d\"\nbind_addr = \"0.0.0.0\"\nclient {\n enabled = true\n servers = [\"s\"]\n}\n";
+        assertEquals(
+                "10.0.1.5:4646", read(TLS + client).config().advertisedHttp().toString());
+    }
+
+    @Test
+    void opensNoAddressWithoutTls() {
+        assertRefused("addresses.http must be a loopback address", BOTH + "addresses { http = \"10.0.1.5\" }");
+        assertRefused("need a tls section", BOTH + "advertise { rpc = \"{{ GetPrivateIP }}\" }");
+    }
+
+    @Test
+    void refusesHostNetworksThatCannotBeMeant() {
+        assertRefused("write a network such as", BOTH + "client { host_network \"a\" { cidr = \"10.0.0.0\" } }");
+        assertRefused("needs a cidr or an interface", BOTH + "client { host_network \"a\" {} }");
+        assertRefused("write numbers such as", BOTH + "client { reserved { reserved_ports = \"22-\" } }");
+    }
+}
