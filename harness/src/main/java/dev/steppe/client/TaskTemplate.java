@@ -7,8 +7,9 @@ import dev.steppe.client.template.Template;
 import dev.steppe.client.template.TemplateFault;
 import dev.steppe.client.template.TemplateUses;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,13 +57,18 @@ final class TaskTemplate {
         Map<String, String> of(String path) throws DriverFault;
     }
 
-    /** The text with the values of the task's environment and of variables. */
-    String render(UnaryOperator<String> environment, VariableItems items) throws DriverFault {
+    /** The text with the values of the task's environment, null where it has none, and of variables. */
+    String render(Function<String, @Nullable String> environment, VariableItems items) throws DriverFault {
         try {
             return template.render(new Template.Variables() {
                 @Override
                 public String valueOf(String name) {
-                    return environment.apply(name);
+                    return Objects.requireNonNullElse(environment.apply(name), "");
+                }
+
+                @Override
+                public boolean isSet(String name) {
+                    return environment.apply(name) != null;
                 }
 
                 @Override

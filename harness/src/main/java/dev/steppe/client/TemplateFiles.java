@@ -55,10 +55,10 @@ final class TemplateFiles {
         private final StringBuilder values = new StringBuilder();
         private boolean hasItems;
 
-        private String valueOf(String name) {
+        private @Nullable String valueOf(String name) {
             String value = inTask.valueOf(name);
             values.append(name).append('=').append(value).append('\0');
-            return value;
+            return inTask.has(name) ? value : null;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,25 +9,42 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.template.VariableName;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What templates write. */
 final class TaskTemplateTest {
-    private static final Map<String, Map<String, String>> VARIABLES =
-            Map.of("nomad/jobs/shop", new TreeMap<>(Map.of("user", "joe", "pass", "}}x")));
+    private static final Map<String, Map<String, String>> VARIABLES = Map.of(
+            "nomad/jobs/shop",
+            new TreeMap<>(Map.of("user", "joe", "pass", "}}x")),
+            "shared/db",
+            new TreeMap<>(Map.of("host", "h", "empty", "")));
 
     private static String rendered(String text) throws DriverFault {
-        Map<String, String> variables =
-                Map.of("NAME", "Ann", "EMPTY", "", "JSON", "{\"l\": [\"x\", \"y\"], \"a\": {\"b\": true}}");
+        Map<String, String> variables = Map.of(
+                "NOMAD_NAMESPACE",
+                "default",
+                "WORD",
+                "word",
+                "NAME",
+                "Ann",
+                "EMPTY",
+                "",
+                "JSON",
+                "{\"l\": [\"x\", \"y\"], \"a\": {\"b\": true}}");
         return TaskTemplate.parse("local/x", text, "{{", "}}")
-                .render(name -> variables.getOrDefault(name, ""), VARIABLES::get);
+                .render(
+                        variables::get,
+                        name -> VARIABLES.get(VariableName.parse(name).path()));
     }
 
     @ParameterizedTest
@@ -36,7 +54,7 @@ final class TaskTemplateTest {
             value = {
                 "Hello {{ env \"NAME\" }}!;Hello Ann!",
                 "{{env `NAME`}}{{ env \"NONE\" }}.;Ann.",
-                "{{ envOrDefault \"EMPTY\" \"x\\ty\" }};x\ty",
+                "{{ envOrDefault \"NONE\" \"x\\ty\" }};x\ty",
                 "{{ env \"NAME\" | toUpper | toLower }};ann",
                 "a {{- env \"NAME\" -}} b;aAnnb",
                 "{{/* a }} comment */}}{{ \"}}\" }};}}",
@@ -85,7 +103,7 @@ final class TaskTemplateTest {
                 "{{ range loop 100000 }}{{ range loop 100000 }}{{ end }}{{ end }};takes too much work",
                 "{{ $x := \"abcdefgh\" }}{{ range loop 40 }}{{ $x = print $x $x }}{{ end }};too long",
                 "{{ lt 1 \"2\" }};compares a number with a text",
-                "{{ .Name }};asks for .Name of nothing",
+                "{{ (parseJSON `{}`).a.Name }};asks for .Name of nothing",
                 "{{ sprig_div 1 0 }};divides by zero",
                 "{{ template `a` }};which it does not define",
                 "{{ define `a` }};without an end",
@@ -94,6 +112,7 @@ final class TaskTemplateTest {
                 "{{ $x := 1 }}{{ range loop 2000 }}{{ $x = sprig_list $x }}{{ end }};levels deep",
                 "{{ $x := 1 }}{{ range loop 99 }}{{ $x = sprig_list $x $x }}{{ end }};takes too much work",
                 "{{ sprig_repeat 1000000 (sprig_repeat 1000 `a`) }};takes too much work",
+                "{{ $x := sprig_dict }}{{ sprig_set $x `self` $x }};levels deep",
                 "{{ divide 0 1 }};has no result for divide",
             })
     void whatCannotBeRenderedIsRefusedWithASentence(String template, String sentence) {
@@ -102,15 +121,20 @@ final class TaskTemplateTest {
         assertTrue(refusal.startsWith("the template of local/x ") && refusal.contains(sentence), refusal);
     }
 
-    /** The texts are what the agent of Nomad 1.11.3 wrote, with the same variable. */
+    /** What the agent of Nomad 1.11.3 wrote, with the same variables; no text where it refused the template. */
     @Test
-    void writesWhatNomadWrites() throws IOException, DriverFault {
+    void writesWhatNomadWrites() throws IOException {
         JsonNode recordings = new ObjectMapper().readTree(getClass().getResourceAsStream("templates-of-nomad.json"));
         assertFalse(recordings.isEmpty());
+        List<Executable> comparisons = new ArrayList<>();
         for (JsonNode recording : recordings) {
             String template = recording.get("template").asText();
-            assertEquals(recording.get("text").asText(), rendered(template), template);
+            comparisons.add(
+                    recording.has("text")
+                            ? () -> assertEquals(recording.get("text").asText(), rendered(template), template)
+                            : () -> assertThrows(DriverFault.class, () -> rendered(template), template));
         }
+        assertAll(comparisons);
     }
 
     @Test

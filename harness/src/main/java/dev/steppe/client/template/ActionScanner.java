@@ -38,8 +38,8 @@ final class ActionScanner {
             int from = start + left.length();
             boolean trimsBefore = template.startsWith("-", from) && isBlank(template, from + 1);
             String before = template.substring(done, start);
-            before = isTrimmed ? before.stripLeading() : before;
-            parts.add(new Part(trimsBefore ? before.stripTrailing() : before, "", List.of()));
+            before = isTrimmed ? withoutLeadingBlanks(before) : before;
+            parts.add(new Part(trimsBefore ? withoutTrailingBlanks(before) : before, "", List.of()));
             ActionScanner scanner = new ActionScanner(template, trimsBefore ? from + 1 : from);
             List<Token> tokens = scanner.tokens(right);
             isTrimmed = template.startsWith("-", scanner.at);
@@ -50,8 +50,24 @@ final class ActionScanner {
             }
         }
         String rest = template.substring(done);
-        parts.add(new Part(isTrimmed ? rest.stripLeading() : rest, "", List.of()));
+        parts.add(new Part(isTrimmed ? withoutLeadingBlanks(rest) : rest, "", List.of()));
         return parts;
+    }
+
+    private static String withoutLeadingBlanks(String text) {
+        int start = 0;
+        while (isBlank(text, start)) {
+            start++;
+        }
+        return text.substring(start);
+    }
+
+    private static String withoutTrailingBlanks(String text) {
+        int end = text.length();
+        while (end > 0 && isBlank(text, end - 1)) {
+            end--;
+        }
+        return text.substring(0, end);
     }
 
     private static boolean isBlank(String text, int at) {
@@ -84,6 +100,12 @@ final class ActionScanner {
         int start = at;
         if (c == '"' || c == '`') {
             return new Token(Kind.TEXT, quoted(c), isAttached);
+        } else if (c == '\'') {
+            String character = quoted(c);
+            if (character.codePointCount(0, character.length()) != 1) {
+                throw new TemplateFault("has a text in single quotation marks; use double ones");
+            }
+            return new Token(Kind.NUMBER, Integer.toString(character.codePointAt(0)), isAttached);
         } else if (c == '.' && !isDigit(start + 1)) {
             at++;
             String name = word();
@@ -93,7 +115,7 @@ final class ActionScanner {
             return new Token(Kind.VARIABLE, "$" + word(), isAttached);
         } else if (isDigit(start) || ((c == '-' || c == '+' || c == '.') && isDigit(start + 1))) {
             at++;
-            while (at < text.length() && (isWordPart(text.charAt(at)) || text.charAt(at) == '.')) {
+            while (at < text.length() && isInNumber()) {
                 at++;
             }
             return new Token(Kind.NUMBER, text.substring(start, at), isAttached);
@@ -112,11 +134,17 @@ final class ActionScanner {
         return new Token(Kind.SIGN, sign, isAttached);
     }
 
+    private boolean isInNumber() {
+        char next = text.charAt(at);
+        boolean isExponentSign = (next == '-' || next == '+') && Character.toLowerCase(text.charAt(at - 1)) == 'e';
+        return isWordPart(next) || next == '.' || isExponentSign;
+    }
+
     private boolean isDigit(int place) {
         return place < text.length() && text.charAt(place) >= '0' && text.charAt(place) <= '9';
     }
 
-    private static boolean isWordPart(char c) {
+    static boolean isWordPart(char c) {
         return c == '_' || Character.isLetterOrDigit(c);
     }
 
@@ -132,21 +160,39 @@ final class ActionScanner {
         StringBuilder value = new StringBuilder();
         for (at++; at < text.length() && text.charAt(at) != quote; at++) {
             char c = text.charAt(at);
-            if (c == '\\' && quote == '"' && at + 1 < text.length()) {
+            if (c == '\\' && quote != '`' && at + 1 < text.length()) {
                 at++;
-                char escaped = text.charAt(at);
-                int known = "ntr\"\\".indexOf(escaped);
-                if (known < 0) {
-                    throw new TemplateFault("has the unknown escape \"\\" + escaped + "\"");
-                }
-                c = "\n\t\r\"\\".charAt(known);
+                value.appendCodePoint(escaped());
+            } else if (c != '\r' || quote != '`') {
+                value.append(c);
             }
-            value.append(c);
         }
         if (at == text.length()) {
             throw new TemplateFault("has a text without its closing quotation mark");
         }
         at++;
         return value.toString();
+    }
+
+    /** The character that the escape after a backslash stands for. Stops at the escape's last character. */
+    private int escaped() throws TemplateFault {
+        char letter = text.charAt(at);
+        int known = Escapes.LETTERS.indexOf(letter);
+        if (known >= 0 || letter == '\'') {
+            return known < 0 ? letter : Escapes.CHARACTERS.charAt(known);
+        }
+        int kind = "xuU".indexOf(letter);
+        int start = kind < 0 ? at : at + 1;
+        int end = start + (kind < 0 ? 3 : 2 << kind);
+        int radix = kind < 0 ? 8 : 16;
+        boolean isNumber = end < text.length()
+                && text.substring(start, end).chars().allMatch(digit -> Character.digit(digit, radix) >= 0);
+        int code = isNumber ? Integer.parseUnsignedInt(text, start, end, radix) : -1;
+        // A byte beyond ASCII would be a part of a character.
+        if (!Character.isValidCodePoint(code) || (kind <= 0 && code > Byte.MAX_VALUE)) {
+            throw new TemplateFault("has the unknown escape \"\\" + letter + "\"");
+        }
+        at = end - 1;
+        return code;
     }
 }

@@ -1,21 +1,20 @@
 package dev.steppe.client.template;
 
-import com.google.re2j.Matcher;
-import dev.steppe.budget.MeteredPattern;
 import dev.steppe.budget.MeteredText;
 import dev.steppe.budget.WorkBudget;
-import dev.steppe.model.condition.PatternRules;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a function was called with. A result that can outgrow the values many times is built with the budget. */
 record Arguments(String function, List<@Nullable Object> values, WorkBudget budget, Scratch scratch) {
     private static final int SMALL_MAX = 1_000;
+    private static final int LOOP_MAX = 100_000;
 
     int count() {
         return values.size();
@@ -56,8 +55,8 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
     }
 
     long whole(int position) throws TemplateFault {
-        if (get(position) instanceof Long number) {
-            return number;
+        if (get(position) instanceof Number number && number.doubleValue() == Math.rint(number.doubleValue())) {
+            return number.longValue();
         }
         throw wrong(position, "a whole number");
     }
@@ -84,7 +83,7 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         MeteredText text = budget.newText();
         for (int i = 0; i < values.size(); i++) {
             boolean isBetweenOthers = i > 0 && !(get(i) instanceof String) && !(get(i - 1) instanceof String);
-            text.append(isBetweenOthers ? " " : "").append(Values.text(get(i), budget));
+            text.append(isBetweenOthers ? " " : "").append(get(i) == null ? "<nil>" : Values.text(get(i), budget));
         }
         return text.toString();
     }
@@ -114,10 +113,18 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
     Object element() throws TemplateFault {
         Object value = get(0);
         for (Object key : values.subList(1, values.size())) {
-            if (value instanceof Items items) {
+            if (key instanceof Map<?, ?> || key instanceof List<?>) {
+                throw new TemplateFault("gives index " + Values.kind(key) + " instead of a key or a position");
+            } else if (value instanceof Items items) {
                 value = items.item(Values.text(key, budget));
             } else if (value instanceof Map<?, ?> map) {
                 value = map.get(Values.text(key, budget));
+            } else if (value instanceof String text
+                    && key instanceof Long place
+                    && place >= 0
+                    && place < text.length()) {
+                budget.spend(text.length());
+                value = (long) Byte.toUnsignedInt(text.getBytes(StandardCharsets.UTF_8)[place.intValue()]);
             } else if (value instanceof List<?> list && key instanceof Long place) {
                 if (place < 0 || place >= list.size()) {
                     throw new TemplateFault("asks for element " + place + " of a list with " + list.size());
@@ -156,10 +163,8 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         if (get(whole) instanceof String text) {
             budget.spendOnSearch(text, text(element));
             return text.contains(text(element));
-        } else if (get(whole) instanceof Map<?, ?> map) {
-            return map.containsValue(get(element));
         }
-        return list(whole).contains(get(element));
+        return get(whole) instanceof List<?> list && list.contains(get(element));
     }
 
     /** The third text, with the second one for each occurrence of the first. */
@@ -167,36 +172,48 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         return budget.replace(text(2), text(0), text(1));
     }
 
-    /** The same with a pattern. */
-    String replacedPattern() throws TemplateFault {
-        Matcher matcher = pattern(0).matcher(text(2));
-        String replacement = text(1);
-        StringBuilder text = new StringBuilder();
-        try {
-            while (matcher.find()) { // The matcher charges what it copies of the text.
-                budget.spend((long) WorkBudget.VALUE_STEPS + replacement.length());
-                matcher.appendReplacement(text, replacement);
-            }
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new TemplateFault("has a replacement with a group that its pattern does not have");
-        }
-        return matcher.appendTail(text).toString();
+    /** The matches of the first argument, a pattern, in the text at {@code position}. */
+    Patterns matching(int position) throws TemplateFault {
+        return new Patterns(text(0), text(position), budget);
     }
 
-    MeteredPattern pattern(int position) throws TemplateFault {
-        MeteredPattern pattern = MeteredPattern.of(text(position), budget);
-        if (pattern == null) {
-            throw new TemplateFault("has a malformed pattern: it " + PatternRules.breach(text(position)));
+    /** A part of the first argument, a list or the bytes of a text: from the second argument to the third. */
+    Object sliced() throws TemplateFault {
+        long length = length(0);
+        long start = count() > 1 ? whole(1) : 0;
+        long end = count() > 2 ? whole(2) : length;
+        if (start < 0 || start > end || end > length) {
+            throw new TemplateFault("asks for the part from " + start + " to " + end + " of " + length + " elements");
         }
-        return pattern;
+        return get(0) instanceof String
+                ? new String(bytes(0), (int) start, (int) (end - start), StandardCharsets.UTF_8)
+                : listOf(list(0).subList((int) start, (int) end).stream());
+    }
+
+    List<@Nullable Object> listOf(Stream<?> elements) {
+        List<@Nullable Object> list = budget.newList();
+        elements.forEach(list::add);
+        return list;
+    }
+
+    /** The numbers from {@code first} on that come before {@code end}; none if the steps lead away from it. */
+    List<Long> numbers(long first, long end, long step) throws TemplateFault {
+        List<Long> numbers = budget.newList();
+        for (long number = first; step != 0 && Long.compare(end, number) == Long.signum(step); number += step) {
+            if (numbers.size() == LOOP_MAX) {
+                throw new TemplateFault("has a loop of more than " + LOOP_MAX + " steps");
+            }
+            numbers.add(number);
+        }
+        return numbers;
     }
 
     /** An empty text counts as zero, since a variable may not be set. */
-    Object parsed(Function<String, Object> parser) throws TemplateFault {
+    Object parsed(int position, Function<String, Object> parser) throws TemplateFault {
         try {
-            return parser.apply(text(0).isEmpty() ? "0" : text(0));
+            return parser.apply(text(position).isEmpty() ? "0" : text(position));
         } catch (NumberFormatException e) {
-            throw new TemplateFault("reads \"" + text(0) + "\" as a number");
+            throw new TemplateFault("reads \"" + text(position) + "\" as a number");
         }
     }
 

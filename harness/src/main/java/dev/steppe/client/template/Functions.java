@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 
 import dev.steppe.budget.WorkBudget;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
@@ -11,17 +12,16 @@ import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** The functions of templates, with the order of arguments that job files know. */
 final class Functions {
     static final int ANY = Integer.MAX_VALUE;
-    private static final int LOOP_MAX = 100_000;
     /** Reading a variable may take a request to the servers. */
     private static final int VARIABLE_STEPS = 2_048;
 
@@ -84,7 +84,7 @@ final class Functions {
         all.putAll(environment());
         all.putAll(logic());
         all.putAll(texts());
-        all.putAll(patterns());
+        all.putAll(maps());
         all.putAll(lists());
         all.putAll(numbers());
         all.putAll(codes());
@@ -102,14 +102,13 @@ final class Functions {
                                 throw TemplateFault.passing(
                                         "needs the variable " + given.text(0) + ", which does not exist");
                             }
-                            return new Items(items);
+                            return new Items(given.text(0), names.valueOf("NOMAD_NAMESPACE"), items);
                         }),
                 "nomadVarExists", new Known(1, 1, (given, names) -> items(given, names) != null),
                 "env", new Known(1, 1, (given, names) -> names.valueOf(given.text(0))),
                 "envOrDefault",
                         new Known(2, 2, (given, names) -> {
-                            String value = names.valueOf(given.text(0));
-                            return value.isEmpty() ? given.text(1) : value;
+                            return names.isSet(given.text(0)) ? names.valueOf(given.text(0)) : given.text(1);
                         }),
                 "mustEnv",
                         new Known(1, 1, (given, names) -> {
@@ -121,13 +120,13 @@ final class Functions {
                         }),
                 "timestamp",
                         new Known(0, 1, (given, names) -> {
-                            Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+                            Instant now = Instant.now();
                             if (given.count() == 0) {
-                                return now.toString();
+                                return now.truncatedTo(ChronoUnit.SECONDS).toString();
                             } else if (given.text(0).equals("unix")) {
                                 return Long.toString(now.getEpochSecond());
                             }
-                            throw new TemplateFault("formats the time; clients know timestamp, and timestamp \"unix\"");
+                            return TimeLayout.text(given.text(0), now, given.budget());
                         }));
     }
 
@@ -155,11 +154,24 @@ final class Functions {
                 entry("print", new Known(0, ANY, (given, names) -> given.printed())),
                 entry("println", new Known(0, ANY, (given, names) -> given.lined())),
                 entry("printf", new Known(1, ANY, (given, names) -> TextFormat.format(given))),
-                entry("toLower", new Known(1, 1, (given, names) -> given.text(0).toLowerCase(Locale.ROOT))),
-                entry("toUpper", new Known(1, 1, (given, names) -> given.text(0).toUpperCase(Locale.ROOT))),
                 entry(
-                        "trimSpace",
-                        new Known(1, 1, (given, names) -> given.text(0).strip())),
+                        "toLower",
+                        new Known(1, 1, (given, names) -> Texts.mapped(given.text(0), Character::toLowerCase))),
+                entry(
+                        "toUpper",
+                        new Known(1, 1, (given, names) -> Texts.mapped(given.text(0), Character::toUpperCase))),
+                entry("toTitle", new Known(1, 1, (given, names) -> Texts.titledByUnicode(given.text(0)))),
+                entry("trim", new Known(2, 2, (given, names) -> Texts.trimmed(given.text(1), given.text(0)))),
+                entry("html", new Known(0, ANY, (given, names) -> Escapes.html(given.printed(), given.budget()))),
+                entry("js", new Known(0, ANY, (given, names) -> Escapes.javaScript(given.printed(), given.budget()))),
+                entry("urlquery", new Known(0, ANY, (given, names) -> Escapes.query(given.printed()))),
+                entry(
+                        "regexMatch",
+                        new Known(2, 2, (given, names) -> given.matching(1).find())),
+                entry(
+                        "regexReplaceAll",
+                        new Known(3, 3, (given, names) -> given.matching(2).replaced(given.text(1), false))),
+                entry("trimSpace", new Known(1, 1, (given, names) -> Texts.trimmed(given.text(0), Texts::isSpace))),
                 entry("trimPrefix", new Known(2, 2, (given, names) -> {
                     String text = given.text(1);
                     return text.startsWith(given.text(0))
@@ -175,16 +187,23 @@ final class Functions {
                 entry("indent", new Known(2, 2, (given, names) -> given.indented())));
     }
 
-    private static Map<String, Known> patterns() {
+    private static Map<String, Known> maps() {
         return Map.of(
-                "regexMatch",
+                "explodeMap",
+                new Known(1, 1, (given, names) -> Maps.exploded(given.map(0), given.budget())),
+                "mergeMap",
+                merge(false),
+                "mergeMapWithOverride",
+                merge(true),
+                "splitToMap",
                 new Known(
-                        2,
-                        2,
-                        (given, names) ->
-                                given.pattern(0).matcher(given.text(1)).find()),
-                "regexReplaceAll",
-                new Known(3, 3, (given, names) -> given.replacedPattern()));
+                        3,
+                        3,
+                        (given, names) -> Maps.ofPairs(given.text(2), given.text(0), given.text(1), given.budget())));
+    }
+
+    private static Known merge(boolean overwrites) {
+        return new Known(2, 2, (given, names) -> Maps.merged(given.map(0), given.map(1), overwrites, given.budget()));
     }
 
     private static Map<String, Known> lists() {
@@ -192,29 +211,38 @@ final class Functions {
                 entry("len", new Known(1, 1, (given, names) -> given.length(0))),
                 entry("index", new Known(1, ANY, (given, names) -> given.element())),
                 entry("split", new Known(2, 2, (given, names) -> {
-                    String text = given.text(1).strip();
+                    String text = Texts.trimmed(given.text(1), Texts::isSpace);
                     return text.isEmpty() ? List.of() : given.parts(text);
                 })),
                 entry("join", new Known(2, 2, (given, names) -> given.joined(given.text(0), given.list(1)))),
                 entry("contains", new Known(2, 2, (given, names) -> given.isIn(0, 1))),
                 entry("in", new Known(2, 2, (given, names) -> given.isIn(1, 0))),
-                entry("loop", new Known(1, 2, (given, names) -> {
-                    long first = given.count() == 1 ? 0 : given.whole(0);
-                    long end = given.whole(given.count() - 1);
-                    if (end > first && Long.compareUnsigned(end - first, LOOP_MAX) > 0) {
-                        throw new TemplateFault("has a loop of more than " + LOOP_MAX + " steps");
-                    }
-                    List<Long> numbers = given.budget().newList();
-                    LongStream.range(first, end).forEach(numbers::add);
-                    return numbers;
-                })));
+                entry("slice", new Known(1, 3, (given, names) -> given.sliced())),
+                entry(
+                        "loop",
+                        new Known(
+                                1,
+                                2,
+                                (given, names) -> given.numbers(
+                                        given.count() == 1 ? 0 : bound(given, 0),
+                                        bound(given, given.count() - 1),
+                                        1))));
+    }
+
+    /** The bounds of a loop may be texts, as the environment has them. */
+    private static long bound(Arguments given, int position) throws TemplateFault {
+        return given.get(position) instanceof String
+                ? (Long) given.parsed(position, Long::parseLong)
+                : given.whole(position);
     }
 
     private static Map<String, Known> numbers() {
         return Map.ofEntries(
-                entry("parseInt", new Known(1, 1, (given, names) -> given.parsed(Long::parseLong))),
-                entry("parseUint", new Known(1, 1, (given, names) -> given.parsed(Long::parseLong))),
-                entry("parseFloat", new Known(1, 1, (given, names) -> given.parsed(Double::parseDouble))),
+                entry("parseInt", new Known(1, 1, (given, names) -> given.parsed(0, Long::parseLong))),
+                entry(
+                        "parseUint",
+                        new Known(1, 1, (given, names) -> given.parsed(0, digits -> Long.parseLong("+" + digits)))),
+                entry("parseFloat", new Known(1, 1, (given, names) -> given.parsed(0, Values::parseFloat))),
                 entry("parseBool", new Known(1, 1, (given, names) -> given.flag())),
                 entry("add", new Known(2, 2, (given, names) -> given.computed(Math::addExact, Double::sum))),
                 entry(
@@ -260,12 +288,24 @@ final class Functions {
                 entry("base64URLDecode", new Known(1, 1, (given, names) -> decoded(Base64.getUrlDecoder(), given))),
                 entry("md5sum", new Known(1, 1, (given, names) -> digest("MD5", given))),
                 entry("sha256Hex", new Known(1, 1, (given, names) -> digest("SHA-256", given))),
-                entry("parseJSON", new Known(1, 1, (given, names) -> JsonForm.read(given.text(0), given.budget()))),
-                entry("toYAML", new Known(1, 1, (given, names) -> YamlForm.write(given.get(0), given.budget()))),
-                entry("toJSON", new Known(1, 1, (given, names) -> JsonForm.write(given.get(0), false, given.budget()))),
+                entry("hmacSHA256Hex", new Known(2, 2, (given, names) -> signature(given))),
                 entry(
-                        "toJSONPretty",
-                        new Known(1, 1, (given, names) -> JsonForm.write(given.get(0), true, given.budget()))));
+                        "parseJSON",
+                        new Known(
+                                1,
+                                1,
+                                (given, names) ->
+                                        JsonForm.read(given.text(0).isEmpty() ? "{}" : given.text(0), given.budget()))),
+                entry("toTOML", new Known(1, 1, (given, names) -> TomlForm.write(given.map(0), given.budget()))),
+                entry("toYAML", new Known(1, 1, (given, names) -> YamlForm.write(given.get(0), given.budget()))),
+                entry("toJSON", json(false, true)),
+                entry("toJSONPretty", json(true, true)),
+                entry("toUnescapedJSON", json(false, false)),
+                entry("toUnescapedJSONPretty", json(true, false)));
+    }
+
+    private static Known json(boolean isPretty, boolean isForHtml) {
+        return new Known(1, 1, (given, names) -> JsonForm.write(given.get(0), isPretty, isForHtml, given.budget()));
     }
 
     private static Map<String, Known> scratch() {
@@ -291,9 +331,23 @@ final class Functions {
 
     private static String decoded(Base64.Decoder decoder, Arguments given) throws TemplateFault {
         try {
-            return new String(decoder.decode(given.text(0)), StandardCharsets.UTF_8);
+            return new String(
+                    decoder.decode(given.text(0).replace("\n", "").replace("\r", "")), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw new TemplateFault("decodes a text that is not in base64");
+        }
+    }
+
+    /** Of the first argument, with the second as the key. */
+    private static String signature(Arguments given) throws TemplateFault {
+        given.budget().spend(64L * WorkBudget.VALUE_STEPS);
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            // Java refuses an empty key, which is padded with zeros like any short one.
+            mac.init(new SecretKeySpec(given.text(1).isEmpty() ? new byte[1] : given.bytes(1), mac.getAlgorithm()));
+            return HexFormat.of().formatHex(mac.doFinal(given.bytes(0)));
+        } catch (GeneralSecurityException e) {
+            throw new TemplateFault("needs HMAC, which this Java does not have");
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.steppe.client.template;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.steppe.budget.WorkBudget;
 import java.util.AbstractMap;
 import java.util.List;
@@ -13,23 +12,45 @@ import org.jspecify.annotations.Nullable;
 /** The items of a variable, in the order of their keys, with the fields that Nomad gives them. */
 final class Items extends AbstractMap<String, String> {
     private final SortedMap<String, String> values;
+    private final String path;
+    private final String namespace;
 
-    Items(Map<String, String> values) {
+    /** @param written the path as the template has it */
+    Items(String written, String namespace, Map<String, String> values) {
+        path = VariableName.parse(written).path();
+        this.namespace = namespace;
         this.values = new TreeMap<>(values);
     }
 
     /** One item. Functions receive its value. */
-    record Item(String key, String value) {
+    record Item(String key, String value, Items variable) {
         @Override
         public String toString() {
             return value;
         }
     }
 
+    /** What {@code .Metadata} and {@code .Parent} stand for. */
+    record Metadata(Items variable) {
+        Object field(String name) throws TemplateFault {
+            return switch (name) {
+                case "Path" -> variable.path;
+                case "Namespace" -> variable.namespace;
+                case "Items" -> variable;
+                default ->
+                    throw new TemplateFault(
+                            "reads ." + name + " of a variable; clients know Path, Namespace and Items");
+            };
+        }
+
+        @Override
+        public String toString() {
+            return variable.path;
+        }
+    }
+
     /** An element of {@code .Tuples}. */
-    record Tuple(
-            @JsonProperty("K") String key,
-            @JsonProperty("V") String value) {
+    record Tuple(String key, String value) {
         @Override
         public String toString() {
             return "{" + key + " " + value + "}";
@@ -49,10 +70,10 @@ final class Items extends AbstractMap<String, String> {
     /** An empty item if there is none with {@code key}. */
     Item item(String key) {
         String value = values.get(key);
-        return value == null ? new Item("", "") : new Item(key, value);
+        return value == null ? new Item("", "", this) : new Item(key, value, this);
     }
 
-    /** What {@code .name} stands for: an item, or else a list of all items. */
+    /** What {@code .name} stands for: an item, or else a field that every variable has. */
     Object field(String name, WorkBudget budget) {
         if (values.containsKey(name)) {
             return item(name);
@@ -62,6 +83,12 @@ final class Items extends AbstractMap<String, String> {
             case "Keys" -> list.addAll(values.keySet());
             case "Values" -> list.addAll(values.values());
             case "Tuples" -> values.forEach((key, value) -> list.add(new Tuple(key, value)));
+            case "Metadata", "Parent" -> {
+                return new Metadata(this);
+            }
+            case "ItemsMap" -> {
+                return this;
+            }
             default -> {
                 return item(name);
             }

@@ -96,7 +96,10 @@ final class Rendering {
                 append(text.text());
             } else if (node instanceof Node.Output one) {
                 Object value = value(one.pipeline());
-                append(one.pipeline().names().isEmpty() ? Values.text(value, budget) : "");
+                if (one.pipeline().names().isEmpty()) {
+                    charge(value, true, 0); // A map may have become deeper since a function returned it.
+                    append(Values.text(value, budget));
+                }
             } else if (node instanceof Node.Choice choice) {
                 then = choose(choice);
             } else if (node instanceof Node.Loop loop) {
@@ -148,6 +151,9 @@ final class Rendering {
     private Then loop(Node.Loop loop) throws TemplateFault {
         Object outerDot = dot;
         Object elements = eval(loop.elements().value());
+        if (elements instanceof Long count) {
+            elements = functions.call("loop", List.of(count));
+        }
         List<Map.Entry<Object, Object>> entries = Values.entries(elements);
         List<String> names = loop.elements().names();
         budget.spend((long) WorkBudget.VALUE_STEPS * entries.size());
@@ -223,9 +229,17 @@ final class Rendering {
             return variable.name().equals("$") ? firstDot : variable(variable.name()).content;
         } else if (expression instanceof Expression.Member member) {
             budget.spend(member.name().length());
-            return Values.member(eval(member.of()), member.name(), budget);
+            Object owner = eval(member.of());
+            // The dot of a template has no value, and that is no fault.
+            return owner == null && dot == null && isOfDot(member) ? null : Values.member(owner, member.name(), budget);
         }
         return call((Expression.Call) expression);
+    }
+
+    private static boolean isOfDot(Expression expression) {
+        return expression instanceof Expression.Member member
+                ? isOfDot(member.of())
+                : expression instanceof Expression.Dot;
     }
 
     private @Nullable Object call(Expression.Call call) throws TemplateFault {
@@ -237,7 +251,8 @@ final class Rendering {
             if (isLogical && Values.isTrue(argument) != isAnd) {
                 return argument; // The others are not evaluated.
             }
-            arguments.add(!isLogical && argument instanceof Items.Item item ? item.value() : argument);
+            boolean keepsItems = isLogical || call.function().equals("print"); // It puts blanks between items.
+            arguments.add(!keepsItems && argument instanceof Items.Item item ? item.value() : argument);
             charge(argument, !LOOK_UPS.contains(call.function()), 0);
         }
         if (isLogical) {

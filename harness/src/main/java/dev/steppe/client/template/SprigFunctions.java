@@ -1,18 +1,15 @@
 package dev.steppe.client.template;
 
 import static dev.steppe.client.template.Functions.ANY;
+import static java.util.Map.entry;
 
+import com.google.re2j.Pattern;
 import dev.steppe.budget.WorkBudget;
 import dev.steppe.client.template.Functions.Known;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongBinaryOperator;
-import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,17 +18,22 @@ import org.jspecify.annotations.Nullable;
 final class SprigFunctions {
     private static final String PREFIX = "sprig_";
     /** The function without the prefix that does the same. */
-    private static final Map<String, String> ALIASES = Map.of(
-            "trimPrefix", "trimPrefix",
-            "trimSuffix", "trimSuffix",
-            "join", "join",
-            "until", "loop",
-            "b64enc", "base64Encode",
-            "b64dec", "base64Decode",
-            "sha256sum", "sha256Hex",
-            "fromJson", "parseJSON",
-            "toJson", "toJSON",
-            "toPrettyJson", "toJSONPretty");
+    private static final Map<String, String> ALIASES = Map.ofEntries(
+            entry("upper", "toUpper"),
+            entry("lower", "toLower"),
+            entry("trim", "trimSpace"),
+            entry("trimAll", "trim"),
+            entry("trimPrefix", "trimPrefix"),
+            entry("trimSuffix", "trimSuffix"),
+            entry("replace", "replaceAll"),
+            entry("regexMatch", "regexMatch"),
+            entry("b64enc", "base64Encode"),
+            entry("b64dec", "base64Decode"),
+            entry("sha256sum", "sha256Hex"),
+            entry("mustFromJson", "parseJSON"),
+            entry("toJson", "toJSON"),
+            entry("toRawJson", "toUnescapedJSON"),
+            entry("toPrettyJson", "toJSONPretty"));
 
     private final Map<String, Known> functions;
 
@@ -39,7 +41,7 @@ final class SprigFunctions {
         this.functions = functions;
     }
 
-    private interface Body {
+    interface Body {
         @Nullable
         Object apply(Arguments arguments) throws TemplateFault;
     }
@@ -50,11 +52,14 @@ final class SprigFunctions {
         SprigFunctions sprig = new SprigFunctions(functions);
         sprig.defineConditions();
         sprig.defineTexts();
-        sprig.defineCollections();
-        sprig.defineNumbers();
+        sprig.definePatterns();
+        sprig.definePaths();
+        SprigCollections.defineLists(sprig);
+        SprigCollections.defineMaps(sprig);
+        SprigNumbers.define(sprig);
     }
 
-    private void define(String name, int least, int most, Body body) {
+    void define(String name, int least, int most, Body body) {
         functions.put(PREFIX + name, new Known(least, most, (given, names) -> body.apply(given)));
     }
 
@@ -73,76 +78,90 @@ final class SprigFunctions {
                         .filter(Values::isTrue)
                         .findFirst()
                         .orElse(null));
+        define("all", 0, ANY, given -> given.values().stream().allMatch(Values::isTrue));
+        define("any", 0, ANY, given -> given.values().stream().anyMatch(Values::isTrue));
+        define("kindOf", 1, 1, given -> Values.goKind(given.get(0)));
+        define("kindIs", 2, 2, given -> Values.goKind(given.get(1)).equals(given.text(0)));
+        define("fail", 1, 1, given -> {
+            throw new TemplateFault("fails: " + given.text(0));
+        });
         define("ternary", 3, 3, given -> given.get(Values.isTrue(given.get(2)) ? 0 : 1));
     }
 
     private void defineTexts() {
-        define("upper", 1, 1, given -> given.text(0).toUpperCase(Locale.ROOT));
-        define("lower", 1, 1, given -> given.text(0).toLowerCase(Locale.ROOT));
-        define("trim", 1, 1, given -> given.text(0).strip());
-        define("replace", 3, 3, given -> given.replaced());
+        define("title", 1, 1, given -> Texts.titled(given.text(0)));
         define("repeat", 2, 2, given -> repeated(given));
         define("nospace", 1, 1, given -> withoutBlanks(given.text(0)));
         define("trunc", 2, 2, given -> truncated(given.text(1), given.whole(0)));
         define("contains", 2, 2, given -> given.isIn(0, 1));
         define("hasPrefix", 2, 2, given -> given.text(1).startsWith(given.text(0)));
         define("hasSuffix", 2, 2, given -> given.text(1).endsWith(given.text(0)));
-        define("quote", 0, ANY, given -> words(given, text -> JsonForm.quoted(text, given.budget())));
+        define("quote", 0, ANY, given -> words(given, text -> Escapes.go(text, '"', given.budget())));
         define("squote", 0, ANY, given -> words(given, text -> "'" + text + "'"));
         define("cat", 0, ANY, given -> words(given, text -> text));
         define("indent", 2, 2, given -> indented(given));
         define("nindent", 2, 2, given -> "\n" + indented(given));
-        define("toString", 1, 1, given -> Values.text(given.get(0), given.budget()));
+        define("toString", 1, 1, given -> given.get(0) == null ? "<nil>" : Values.text(given.get(0), given.budget()));
+        define("substr", 3, 3, given -> substring(given.text(2), given.whole(0), given.whole(1)));
+        define("plural", 3, 3, given -> given.text(given.whole(2) == 1 ? 0 : 1));
+        define("splitList", 2, 2, given -> given.parts(given.text(1)));
+        define("split", 2, 2, given -> numberedParts(given, -1));
+        define("splitn", 3, 3, given -> numberedParts(given, given.whole(1)));
+        define("fromJson", 1, 1, SprigFunctions::jsonOrNothing);
+        define("sha512sum", 1, 1, given -> Functions.digest("SHA-512", given));
         define("sha1sum", 1, 1, given -> Functions.digest("SHA-1", given));
     }
 
-    private void defineCollections() {
-        define("list", 0, ANY, given -> given.values());
-        define("append", 2, 2, given -> listOf(given, Stream.concat(given.list(0).stream(), Stream.of(given.get(1)))));
-        define("prepend", 2, 2, given -> listOf(given, Stream.concat(Stream.of(given.get(1)), given.list(0).stream())));
-        define("concat", 0, ANY, given -> concatenated(given));
-        define("uniq", 1, 1, given -> distinct(given));
-        define("compact", 1, 1, given -> listOf(given, given.list(0).stream().filter(Values::isTrue)));
-        define(
-                "first",
-                1,
-                1,
-                given -> given.list(0).isEmpty() ? null : given.list(0).get(0));
-        define(
-                "last",
-                1,
-                1,
-                given -> given.list(0).isEmpty()
-                        ? null
-                        : given.list(0).get(given.list(0).size() - 1));
-        define("has", 2, 2, given -> given.list(1).contains(given.get(0)));
-        define("splitList", 2, 2, given -> given.parts(given.text(1)));
-        define(
-                "sortAlpha",
-                1,
-                1,
-                given -> listOf(
-                        given,
-                        given.list(0).stream()
-                                .map(element -> Values.text(element, given.budget()))
-                                .sorted()));
-        define("dict", 0, ANY, given -> dictionary(given));
-        define("get", 2, 2, given -> Objects.requireNonNullElse(given.map(0).get(given.text(1)), ""));
-        define("hasKey", 2, 2, given -> given.map(0).containsKey(given.text(1)));
-        define("keys", 1, 1, given -> listOf(given, given.map(0).keySet().stream()));
+    private void definePatterns() {
+        define("regexFind", 2, 2, given -> String.join("", given.matching(1).matches(1)));
+        define("regexFindAll", 3, 3, given -> given.matching(1).matches(given.whole(2)));
+        define("regexSplit", 3, 3, given -> given.matching(1).parts(given.whole(2)));
+        define("regexReplaceAll", 3, 3, given -> given.matching(1).replaced(given.text(2), false));
+        define("regexReplaceAllLiteral", 3, 3, given -> given.matching(1).replaced(given.text(2), true));
+        define("regexQuoteMeta", 1, 1, given -> Pattern.quote(given.text(0)));
     }
 
-    private void defineNumbers() {
-        define("add", 1, ANY, given -> reduced(given, Long::sum));
-        define("add1", 1, 1, given -> whole(given.get(0)) + 1);
-        define("sub", 2, 2, given -> reduced(given, (left, right) -> left - right));
-        define("mul", 1, ANY, given -> reduced(given, (left, right) -> left * right));
-        define("div", 2, 2, given -> reduced(given, (left, right) -> left / right));
-        define("mod", 2, 2, given -> reduced(given, (left, right) -> left % right));
-        define("max", 1, ANY, given -> reduced(given, Math::max));
-        define("min", 1, ANY, given -> reduced(given, Math::min));
-        define("int", 1, 1, given -> whole(given.get(0)));
-        define("atoi", 1, 1, given -> parsed(given.text(0), Long::parseLong));
+    private void definePaths() {
+        define("base", 1, 1, given -> Texts.baseName(given.text(0)));
+        define("clean", 1, 1, given -> Texts.cleanPath(given.text(0)));
+        define("isAbs", 1, 1, given -> given.text(0).startsWith("/"));
+        define(
+                "dir",
+                1,
+                1,
+                given ->
+                        Texts.cleanPath(given.text(0).substring(0, given.text(0).lastIndexOf('/') + 1)));
+        define("ext", 1, 1, given -> {
+            int dot = given.text(0).lastIndexOf('.');
+            return dot > given.text(0).lastIndexOf('/') ? given.text(0).substring(dot) : "";
+        });
+    }
+
+    /** The parts of the last argument under the keys {@code _0}, {@code _1} and so on; the last has the rest. */
+    private static Map<String, String> numberedParts(Arguments given, long limit) throws TemplateFault {
+        List<String> parts = given.parts(given.text(given.count() - 1));
+        int count = (int) (limit < 0 ? parts.size() : Math.min(limit, parts.size()));
+        Map<String, String> map = new TreeMap<>();
+        for (int i = 0; i < count; i++) {
+            given.budget().spend(4L * WorkBudget.VALUE_STEPS);
+            map.put("_" + i, String.join(given.text(0), parts.subList(i, i == count - 1 ? parts.size() : i + 1)));
+        }
+        return map;
+    }
+
+    /** A negative end, or one beyond the text, stands for the text's. */
+    private static String substring(String text, long start, long end) {
+        int to = (int) (end < 0 ? text.length() : Math.min(end, text.length()));
+        return text.substring((int) Math.min(Math.max(0, start), to), to);
+    }
+
+    private static @Nullable Object jsonOrNothing(Arguments given) throws TemplateFault {
+        String text = given.text(0);
+        try {
+            return JsonForm.read(text, given.budget());
+        } catch (TemplateFault noJson) {
+            return null;
+        }
     }
 
     private static String repeated(Arguments given) throws TemplateFault {
@@ -156,7 +175,7 @@ final class SprigFunctions {
 
     private static String withoutBlanks(String text) {
         StringBuilder rest = new StringBuilder();
-        text.codePoints().filter(code -> !Character.isWhitespace(code)).forEach(rest::appendCodePoint);
+        text.codePoints().filter(code -> !Texts.isSpace(code)).forEach(rest::appendCodePoint);
         return rest.toString();
     }
 
@@ -177,72 +196,5 @@ final class SprigFunctions {
         Stream<String> texts =
                 given.values().stream().filter(Objects::nonNull).map(value -> Values.text(value, given.budget()));
         return given.budget().join(" ", texts.map(form).toList());
-    }
-
-    private static List<@Nullable Object> listOf(Arguments given, Stream<?> elements) {
-        List<@Nullable Object> list = given.budget().newList();
-        elements.forEach(list::add);
-        return list;
-    }
-
-    private static List<@Nullable Object> concatenated(Arguments given) throws TemplateFault {
-        List<@Nullable Object> list = given.budget().newList();
-        for (int i = 0; i < given.count(); i++) {
-            list.addAll(given.list(i));
-        }
-        return list;
-    }
-
-    /** Compares the elements as JSON, since lists with equal hash codes would make a hash set quadratic. */
-    private static List<@Nullable Object> distinct(Arguments given) throws TemplateFault {
-        Set<String> seen = new HashSet<>();
-        List<@Nullable Object> list = given.budget().newList();
-        for (Object element : given.list(0)) {
-            given.budget().spend(4L * WorkBudget.VALUE_STEPS);
-            if (seen.add(JsonForm.write(element, false, given.budget()))) {
-                list.add(element);
-            }
-        }
-        return list;
-    }
-
-    /** Of keys and values in turn; a last key without a value gets an empty text. */
-    private static Map<String, @Nullable Object> dictionary(Arguments given) {
-        Map<String, @Nullable Object> map = new TreeMap<>();
-        for (int i = 0; i < given.count(); i += 2) {
-            map.put(Values.text(given.get(i), given.budget()), i + 1 < given.count() ? given.get(i + 1) : "");
-        }
-        return map;
-    }
-
-    private static long reduced(Arguments given, LongBinaryOperator operator) throws TemplateFault {
-        try {
-            return given.values().stream()
-                    .mapToLong(SprigFunctions::whole)
-                    .reduce(operator)
-                    .orElseThrow();
-        } catch (ArithmeticException e) {
-            throw new TemplateFault("divides by zero in " + given.function());
-        }
-    }
-
-    /** Zero for what is no whole number. A text may be octal or hexadecimal, and end in a point and zeros. */
-    private static long whole(@Nullable Object value) {
-        if (value instanceof String text) {
-            int point = text.indexOf('.');
-            boolean endsInZeros = point >= 0 && text.chars().skip(point + 1L).allMatch(digit -> digit == '0');
-            return parsed(endsInZeros ? text.substring(0, point) : text, Long::decode);
-        } else if (value instanceof Boolean flag) {
-            return flag ? 1 : 0;
-        }
-        return value instanceof Number number ? number.longValue() : 0;
-    }
-
-    private static long parsed(String text, ToLongFunction<String> parser) {
-        try {
-            return parser.applyAsLong(text);
-        } catch (NumberFormatException noNumber) {
-            return 0;
-        }
     }
 }

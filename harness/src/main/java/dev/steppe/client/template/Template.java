@@ -21,6 +21,11 @@ public final class Template {
         /** The value of {@code name}; empty if it has none. */
         String valueOf(String name);
 
+        /** Whether {@code name} has a value, even an empty one. */
+        default boolean isSet(String name) {
+            return !valueOf(name).isEmpty();
+        }
+
         /** The items of the variable that the servers keep under {@code path}; null if there is none. */
         default @Nullable Map<String, String> items(String path) throws TemplateFault {
             return null;

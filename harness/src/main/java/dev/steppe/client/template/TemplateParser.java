@@ -7,6 +7,7 @@ import dev.steppe.client.template.Token.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -285,11 +286,14 @@ final class TemplateParser {
         return value;
     }
 
-    private Object number(String digits) throws TemplateFault {
+    private Object number(String written) throws TemplateFault {
+        String digits = written.replace("_", "").toLowerCase(Locale.ROOT);
         try {
-            boolean isWhole =
-                    digits.startsWith("0x") || digits.chars().noneMatch(c -> c == '.' || c == 'e' || c == 'E');
-            return isWhole ? (Object) Long.decode(digits) : (Object) Double.valueOf(digits);
+            if (digits.startsWith("0b") || digits.startsWith("0o")) {
+                return Long.parseLong(digits.substring(2), digits.startsWith("0b") ? 2 : 8);
+            }
+            boolean isWhole = digits.contains("0x") || digits.chars().noneMatch(c -> c == '.' || c == 'e');
+            return isWhole ? (Object) Long.decode(digits) : (Object) Values.parseFloat(digits);
         } catch (NumberFormatException e) {
             throw unreadable();
         }

@@ -1,77 +1,228 @@
 package dev.steppe.client.template;
 
 import dev.steppe.budget.MeteredText;
+import dev.steppe.budget.WorkBudget;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Go's {@code printf} with the verbs that templates use: d, f, q, s, t, v, x and a percent sign. */
+/** One call of Go's {@code printf}. As in Go, a value that does not suit its verb is written with a complaint. */
 final class TextFormat {
     private static final int WIDTH_MAX = 1_000;
-    private static final String VERBS = "dfqstvx";
+    private static final int ABSENT = Floats.SHORTEST;
 
-    private TextFormat() {}
+    private final Arguments given;
+    private final WorkBudget budget;
+    private final String format;
+    private final MeteredText output;
+    private int at;
+    private int argument = 1;
+    private boolean isReordered;
+
+    /** Of the directive that is being written. */
+    private String flags = "";
+
+    private int width;
+    private int precision;
+
+    private TextFormat(Arguments given) throws TemplateFault {
+        this.given = given;
+        budget = given.budget();
+        format = given.text(0);
+        output = budget.newText();
+    }
 
     static String format(Arguments given) throws TemplateFault {
-        String format = given.text(0);
-        MeteredText text = given.budget().newText();
-        int argument = 1;
-        int at = 0;
+        return new TextFormat(given).written();
+    }
+
+    private String written() throws TemplateFault {
         while (at < format.length()) {
-            char c = format.charAt(at);
-            at++;
-            if (c != '%') {
-                text.append(c);
-                continue;
-            }
-            int start = at;
-            while (at < format.length() && "+- 0123456789.".indexOf(format.charAt(at)) >= 0) {
-                at++;
-            }
-            char verb = at < format.length() ? format.charAt(at) : 0;
-            at++;
-            if (verb == '%') {
-                text.append('%');
-            } else if (VERBS.indexOf(verb) < 0 || argument == given.count()) {
-                throw new TemplateFault("has the format \"" + format + "\", which clients cannot fill in");
+            char next = format.charAt(at++);
+            if (next == '%') {
+                directive();
             } else {
-                text.append(formatted(format.substring(start, at - 1), verb, given, argument));
-                argument++;
+                output.append(next);
             }
         }
-        return text.toString();
+        if (!isReordered && argument < given.count()) {
+            List<String> unused = given.values().subList(argument, given.count()).stream()
+                    .map(this::described)
+                    .toList();
+            output.append("%!(EXTRA " + budget.join(", ", unused) + ")");
+        }
+        return output.toString();
     }
 
-    private static String formatted(String flags, char verb, Arguments given, int argument) throws TemplateFault {
-        Object value = given.get(argument);
-        String text;
-        if (verb == 'f') {
-            int dot = flags.indexOf('.');
-            String digits = dot < 0 ? "6" : flags.substring(dot + 1);
-            double number =
-                    value instanceof Number one ? one.doubleValue() : Double.parseDouble("" + given.whole(argument));
-            text = String.format(Locale.ROOT, "%." + width(digits) + "f", number);
-        } else if (verb == 'x' && value instanceof Long number) {
-            text = Long.toHexString(number);
-        } else if (verb == 'd') {
-            text = Long.toString(given.whole(argument));
+    private void directive() throws TemplateFault {
+        budget.spend(WorkBudget.VALUE_STEPS);
+        int start = at;
+        while (at < format.length() && "+-# 0".indexOf(format.charAt(at)) >= 0) {
+            at++;
+        }
+        flags = format.substring(start, at);
+        width = size();
+        precision = take('.') ? Math.max(0, size()) : ABSENT;
+        position();
+        if (at == format.length()) {
+            output.append("%!(NOVERB)");
+            return;
+        }
+        char verb = format.charAt(at++);
+        if (verb == '%') {
+            output.append('%');
+        } else if (argument >= given.count()) {
+            output.append("%!" + verb + "(MISSING)");
+        } else if (verb == 'T') {
+            output.append(padded("", Values.goType(given.get(argument++))));
         } else {
-            text = verb == 'q'
-                    ? JsonForm.quoted(given.text(argument), given.budget())
-                    : Values.text(value, given.budget());
+            value(verb, given.get(argument++), false);
         }
-        String whole = flags.contains(".") ? flags.substring(0, flags.indexOf('.')) : flags;
-        boolean isLeft = whole.startsWith("-");
-        boolean isZeroed = whole.startsWith("0") && value instanceof Number;
-        int missing = width(isLeft ? whole.substring(1) : whole) - text.length();
-        String padding = (isZeroed ? "0" : " ").repeat(Math.max(0, missing));
-        return isLeft ? text + padding : padding + text;
     }
 
-    private static int width(String digits) throws TemplateFault {
-        boolean isNumber = digits.length() < 5 && digits.chars().allMatch(c -> c >= '0' && c <= '9');
-        int width = digits.isEmpty() ? 0 : isNumber ? Integer.parseInt(digits) : WIDTH_MAX + 1;
-        if (width > WIDTH_MAX) {
-            throw new TemplateFault("has a format with the width " + digits + "; use 0 to " + WIDTH_MAX);
+    private boolean take(char expected) {
+        boolean isThere = at < format.length() && format.charAt(at) == expected;
+        at += isThere ? 1 : 0;
+        return isThere;
+    }
+
+    /** Reads the {@code [2]} that names the next argument. */
+    private void position() throws TemplateFault {
+        if (take('[')) {
+            argument = digits();
+            isReordered = true;
+            if (!take(']') || argument < 1 || argument >= given.count()) {
+                throw new TemplateFault("has a format that names an argument which printf does not have");
+            }
         }
-        return width;
+    }
+
+    /** A width or precision, from the format or by a star from an argument. */
+    private int size() throws TemplateFault {
+        position();
+        return argument < given.count() && take('*') ? given.small(argument++) : digits();
+    }
+
+    private int digits() throws TemplateFault {
+        int number = ABSENT;
+        while (at < format.length() && format.charAt(at) >= '0' && format.charAt(at) <= '9') {
+            number = Math.max(0, number) * 10 + format.charAt(at++) - '0';
+            if (number > WIDTH_MAX) {
+                throw new TemplateFault("has a format with too large a width; use 0 to " + WIDTH_MAX);
+            }
+        }
+        return number;
+    }
+
+    /** The verb applies to each element of a list or map. */
+    private void value(char verb, @Nullable Object value, boolean isElement) {
+        budget.spend((long) WorkBudget.VALUE_STEPS + flags.length());
+        String separator = "";
+        if (value instanceof List<?> list) {
+            output.append('[');
+            for (Object element : list) {
+                output.append(separator);
+                value(verb, element, true);
+                separator = " ";
+            }
+            output.append(']');
+        } else if (value instanceof Map<?, ?> map) {
+            output.append("map[");
+            for (Map.Entry<?, ?> field : map.entrySet()) {
+                output.append(separator);
+                value(verb, field.getKey(), true);
+                output.append(':');
+                value(verb, field.getValue(), true);
+                separator = " ";
+            }
+            output.append(']');
+        } else {
+            String text = value == null && (isElement || verb == 'v') ? padded("", "<nil>") : scalar(verb, value);
+            output.append(text == null ? "%!" + verb + "(" + described(value) + ")" : text);
+        }
+    }
+
+    private String described(@Nullable Object value) {
+        return value == null ? "<nil>" : Values.goType(value) + "=" + Values.text(value, budget);
+    }
+
+    /** Null if the verb does not suit the value. */
+    private @Nullable String scalar(char verb, @Nullable Object value) {
+        if (value instanceof Long number) {
+            return whole(verb, number);
+        } else if (value instanceof Double number) {
+            return floating(verb, number);
+        } else if (value instanceof Boolean) {
+            return verb == 't' || verb == 'v' ? padded("", value.toString()) : null;
+        }
+        return value == null ? null : string(verb, value.toString());
+    }
+
+    private @Nullable String string(char verb, String whole) {
+        boolean isCut = precision != ABSENT && whole.codePointCount(0, whole.length()) > precision;
+        String text = isCut ? whole.substring(0, whole.offsetByCodePoints(0, precision)) : whole;
+        if (verb == 'x' || verb == 'X') {
+            String digits = HexFormat.ofDelimiter(has(' ') ? " " : "").formatHex(text.getBytes(StandardCharsets.UTF_8));
+            return padded("", inCaseOf(verb, digits));
+        } else if (verb == 'q' || (verb == 'v' && has('#'))) {
+            boolean isRaw = verb == 'q' && has('#') && text.chars().noneMatch(code -> code == '`' || code < ' ');
+            return padded("", isRaw ? '`' + text + '`' : Escapes.go(text, '"', budget));
+        }
+        return verb == 's' || verb == 'v' ? padded("", text) : null;
+    }
+
+    private @Nullable String whole(char verb, long number) {
+        if (verb == 'c' || verb == 'q') {
+            String character =
+                    Character.toString(number >= 0 && number <= Character.MAX_CODE_POINT ? (int) number : '?');
+            return padded("", verb == 'c' ? character : Escapes.go(character, '\'', budget));
+        } else if (verb == 'U') {
+            return padded("", String.format(Locale.ROOT, "U+%04X", number));
+        }
+        int kind = "dvxXob".indexOf(verb);
+        if (kind < 0) {
+            return null;
+        }
+        int radix = List.of(10, 10, 16, 16, 8, 2).get(kind);
+        String prefix = has('#') ? List.of("", "", "0x", "0X", "0", "0b").get(kind) : "";
+        String digits = inCaseOf(verb, Long.toUnsignedString(number < 0 ? -number : number, radix));
+        return padded(sign(verb, number < 0) + prefix, "0".repeat(Math.max(0, precision - digits.length())) + digits);
+    }
+
+    private @Nullable String floating(char verb, double number) {
+        if ("veEfFgG".indexOf(verb) < 0) {
+            return null;
+        }
+        char kind = verb == 'v' ? 'g' : Character.toLowerCase(verb);
+        String text = Floats.text(number, kind, precision == ABSENT && kind != 'g' ? 6 : precision, budget);
+        boolean isNegative = text.startsWith("-");
+        return padded(sign(verb, isNegative), inCaseOf(verb, isNegative ? text.substring(1) : text));
+    }
+
+    private static String inCaseOf(char verb, String digits) {
+        return Character.isUpperCase(verb) ? digits.toUpperCase(Locale.ROOT) : digits;
+    }
+
+    private String sign(char verb, boolean isNegative) {
+        if (isNegative) {
+            return "-";
+        }
+        return has('+') && verb != 'v' ? "+" : has(' ') ? " " : "";
+    }
+
+    private boolean has(char flag) {
+        return flags.indexOf(flag) >= 0;
+    }
+
+    /** Zeros stand between the sign and the digits, blanks around both. */
+    private String padded(String sign, String text) {
+        int missing = Math.max(0, width - sign.length() - text.codePointCount(0, text.length()));
+        if (has('-')) {
+            return sign + text + " ".repeat(missing);
+        }
+        return has('0') ? sign + "0".repeat(missing) + text : " ".repeat(missing) + sign + text;
     }
 }

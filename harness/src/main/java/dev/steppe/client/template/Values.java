@@ -4,11 +4,11 @@ import dev.steppe.budget.MeteredText;
 import dev.steppe.budget.WorkBudget;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** How Go treats values: texts, whole and other numbers, flags, lists, objects and nothing. */
@@ -28,7 +28,7 @@ final class Values {
         } else if (value instanceof Items.Item item) {
             return !item.value().isEmpty();
         }
-        return value instanceof Map<?, ?> map ? !map.isEmpty() : value instanceof Items.Tuple;
+        return value instanceof Map<?, ?> map ? !map.isEmpty() : value != null;
     }
 
     /** As Go prints it. */
@@ -38,27 +38,27 @@ final class Values {
         }
         return value instanceof String text
                 ? text
-                : print(value, budget.newText()).toString();
+                : print(value, budget.newText(), budget).toString();
     }
 
-    private static MeteredText print(@Nullable Object value, MeteredText text) {
+    private static MeteredText print(@Nullable Object value, MeteredText text, WorkBudget budget) {
         String separator = "";
         if (value instanceof List<?> list) {
             text.append('[');
             for (Object element : list) {
-                print(element, text.append(separator));
+                print(element, text.append(separator), budget);
                 separator = " ";
             }
             return text.append(']');
         } else if (value instanceof Map<?, ?> map) {
             text.append("map[");
             for (Map.Entry<?, ?> field : map.entrySet()) {
-                print(field.getValue(), text.append(separator + field.getKey() + ":"));
+                print(field.getValue(), text.append(separator + field.getKey() + ":"), budget);
                 separator = " ";
             }
             return text.append(']');
-        } else if (value instanceof Double number && number == Math.rint(number) && Math.abs(number) < 1e15) {
-            return text.append(Long.toString(number.longValue()));
+        } else if (value instanceof Double number) {
+            return text.append(Floats.text(number, 'g', Floats.SHORTEST, budget));
         }
         return text.append(value == null ? "<nil>" : value.toString());
     }
@@ -87,6 +87,11 @@ final class Values {
             return items.field(name, budget);
         } else if (of instanceof Map<?, ?> map) {
             return map.get(name);
+        } else if (of instanceof Items.Metadata metadata) {
+            return metadata.field(name);
+        } else if (of instanceof Items.Item item
+                && List.of("Metadata", "Parent").contains(name)) {
+            return new Items.Metadata(item.variable());
         } else if (of instanceof Items.Item item
                 && List.of("Key", "Value", "String").contains(name)) {
             return name.equals("Key") ? item.key() : item.value();
@@ -129,19 +134,50 @@ final class Values {
         return value instanceof List ? "a list" : "an object";
     }
 
-    /** The same with ordered objects, as Go goes through them. */
+    /** The name of its type in Go. */
+    static String goType(@Nullable Object value) {
+        return switch (goKind(value)) {
+            case "invalid" -> "<nil>";
+            case "slice" -> "[]interface {}";
+            case "map" -> "map[string]interface {}";
+            default -> goKind(value);
+        };
+    }
+
+    /** The name of its kind in Go. */
+    static String goKind(@Nullable Object value) {
+        if (value instanceof Number) {
+            return value instanceof Long ? "int" : "float64";
+        } else if (value instanceof List<?> || value instanceof Map<?, ?>) {
+            return value instanceof List<?> ? "slice" : "map";
+        }
+        return value == null ? "invalid" : value instanceof Boolean ? "bool" : "string";
+    }
+
+    /** Java also accepts blanks and a suffix for the type. */
+    static double parseFloat(String text) {
+        if (!text.chars().allMatch(code -> "0123456789+-.eE".indexOf(code) >= 0)) {
+            throw new NumberFormatException();
+        }
+        return Double.parseDouble(text);
+    }
+
+    /** A deep copy with ordered maps, as Go iterates them. */
     static @Nullable Object ordered(@Nullable Object value) {
+        return ordered(value, number -> number);
+    }
+
+    /** The same with other numbers. */
+    static @Nullable Object ordered(@Nullable Object value, UnaryOperator<Number> conversion) {
         if (value instanceof Map<?, ?> map) {
-            TreeMap<String, Object> members = new TreeMap<>();
-            map.forEach((name, member) -> members.put(String.valueOf(name), ordered(member)));
-            return Collections.unmodifiableMap(members);
+            TreeMap<String, Object> fields = new TreeMap<>();
+            map.forEach((name, field) -> fields.put(String.valueOf(name), ordered(field, conversion)));
+            return fields;
         } else if (value instanceof List<?> list) {
             List<Object> elements = new ArrayList<>();
-            list.forEach(one -> elements.add(ordered(one)));
+            list.forEach(element -> elements.add(ordered(element, conversion)));
             return elements;
-        } else if (value instanceof Integer number) {
-            return number.longValue();
         }
-        return value;
+        return value instanceof Number number ? conversion.apply(number) : value;
     }
 }
