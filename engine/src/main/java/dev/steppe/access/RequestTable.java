@@ -33,6 +33,8 @@ final class RequestTable {
             ofNode(GatewayMessage.WatchVariables.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
             ofNode(GatewayMessage.ReadAllocationStates.class, (read, scope) -> scope.checkNode(read.nodeId())),
             ofNode(GatewayMessage.ReadShutdown.class, (read, scope) -> scope.checkAllocation(read.allocation())),
+            ofNode(GatewayMessage.ReadDisks.class, (read, scope) -> scope.checkNode(read.nodeId())),
+            ofNode(GatewayMessage.ReadPredecessors.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadSpec.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadVariables.class, (read, scope) -> scope.checkSecrets(read.allocation())),
             row(GatewayMessage.Submit.class, Role.JOB_OWNER),

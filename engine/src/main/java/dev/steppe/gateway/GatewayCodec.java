@@ -112,6 +112,8 @@ public final class GatewayCodec {
     private static final int ROLLOUT = 27;
     private static final int ALLOCATION_STATES = 29;
     private static final int REFUSED_WITH_CODE = 28;
+    static final int PREDECESSORS = 30;
+    static final int DISKS = 31;
     /** Requests that found no number below {@link #ACCEPTED}, from here on. */
     private static final int READ = 32;
 
@@ -126,6 +128,8 @@ public final class GatewayCodec {
     private static final int WATCH_VARIABLES = 41;
     private static final int READ_SHUTDOWN = 44;
     private static final int READ_ALLOCATION_STATES = 49;
+    static final int READ_PREDECESSORS = 60;
+    static final int READ_DISKS = 61;
     /** Six longs, a short, four empty strings, and an empty set of held resources. */
     private static final int ASSIGNMENT_MIN_BYTES = 57;
     /** Two longs, an int, an empty string and two flags. */
@@ -255,7 +259,7 @@ public final class GatewayCodec {
             writer.u8(FIND_SERVERS).i64(find.requestId());
         } else if (ask instanceof OfServer ofServer) {
             encodeRequestOfServer(ofServer);
-        } else {
+        } else if (!DiskCodecs.put(ask, writer)) {
             throw Invariant.broken("a request that has no codec", ask.toString());
         }
     }
@@ -333,7 +337,7 @@ public final class GatewayCodec {
             writer.u8(SERVERS).i64(servers.requestId()).i32(servers.leaderId());
             writer.var(servers.servers().size());
             servers.servers().forEach(server -> writer.i32(server.memberId()).texts(server.addresses()));
-        } else {
+        } else if (!DiskCodecs.put(answer, writer)) {
             throw Invariant.broken("an answer that has no codec", answer.toString());
         }
     }
@@ -425,6 +429,9 @@ public final class GatewayCodec {
             case READ_VARIABLES -> new ReadVariables(requestId, new AllocationId(reader.i64(), reader.i64()));
             case WATCH_VARIABLES -> new WatchVariables(requestId, reader.text(), marks());
             case READ_ALLOCATION_STATES -> new ReadAllocationStates(requestId, reader.text());
+            case READ_PREDECESSORS ->
+                new GatewayMessage.ReadPredecessors(requestId, BasicCodecs.ALLOCATION_ID.take(reader));
+            case READ_DISKS -> DiskCodecs.request(requestId, reader);
             case FIND_SERVERS -> new FindServers(requestId);
             case READ -> new Read(requestId);
             case COLLECT -> new Collect(requestId);
@@ -492,6 +499,8 @@ public final class GatewayCodec {
             case CHANGED_VARIABLES -> new ChangedVariables(requestId, marks());
             case ALLOCATION_STATES ->
                 new AllocationStates(requestId, STATES.take(reader), STOPPED_IDS.take(reader), reader.flag());
+            case PREDECESSORS -> new GatewayMessage.Predecessors(requestId, DiskCodecs.PREDECESSORS.take(reader));
+            case DISKS -> DiskCodecs.response(requestId, reader);
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());
             case SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer));
             case ROLLOUT -> new Rollout(requestId, reader.text(), RolloutCodecs.REPORT.take(reader));

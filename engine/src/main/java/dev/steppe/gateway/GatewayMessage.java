@@ -185,6 +185,23 @@ public sealed interface GatewayMessage {
         }
     }
 
+    /** Requests whose data an allocation takes over. Answered {@link Predecessors}; older servers refuse it. */
+    record ReadPredecessors(long requestId, AllocationId allocation) implements Ask {
+        /** Refuses null. */
+        public ReadPredecessors {
+            Required.value("ReadPredecessors.allocation", allocation);
+        }
+    }
+
+    /** Requests which ended allocations a node must keep. Answered {@link Disks}; older servers refuse it. */
+    record ReadDisks(long requestId, String nodeId, List<AllocationId> allocations) implements Ask {
+        /** Takes an ordered copy. */
+        public ReadDisks {
+            Required.value("ReadDisks.nodeId", nodeId);
+            allocations = Required.list("ReadDisks.allocations", allocations);
+        }
+    }
+
     /**
      * Requests the variables that the tasks of an allocation may read. Answered {@link Variables}; refused unless the
      * allocation is on the machine of the client.
@@ -407,6 +424,24 @@ public sealed interface GatewayMessage {
 
     /** How an allocation is stopped: without the shutdown delays of its job if an operator requested that. */
     record Shutdown(long requestId, boolean skipsDelay) implements Answer {}
+
+    /** The allocations that may have the data of a new one, the nearest first. */
+    record Predecessors(long requestId, List<Predecessor> predecessors) implements Answer {
+        /** Takes an ordered copy. */
+        public Predecessors {
+            predecessors = List.copyOf(predecessors);
+        }
+    }
+
+    /** {@code forcedIndex}: where the latest {@link Collect} of this leader has ended; 0 = there was none. */
+    record Disks(long requestId, List<AllocationId> collectedIds, List<AwaitedDisk> awaited, long forcedIndex)
+            implements Answer {
+        /** Takes ordered copies. */
+        public Disks {
+            collectedIds = List.copyOf(collectedIds);
+            awaited = List.copyOf(awaited);
+        }
+    }
 
     /** The variables that exist, of those that were requested. */
     record Variables(long requestId, List<Variable> variables) implements Answer {

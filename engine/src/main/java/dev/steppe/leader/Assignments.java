@@ -106,14 +106,18 @@ final class Assignments {
         NodeRow node = view.node(request.nodeId());
         List<Allocation> rows = node == null ? List.of() : view.liveAllocationsOn(node.ordinal());
         List<Allocation> stopped = node == null ? List.of() : view.shuttingDownOn(node.ordinal());
-        boolean isRegionNew = view.jobCount() == 0
-                && view.past().lastAllocation() == null
-                && view.shift().equals(LogShift.NONE);
         return new GatewayMessage.AllocationStates(
                 request.requestId(),
                 rows.stream().map(row -> state(row, view)).toList(),
                 stopped.stream().map(Allocation::id).toList(),
-                isRegionNew);
+                isRegionNew(view));
+    }
+
+    /** Whether the region has never had a job, so that a snapshot may still be restored into it. */
+    static boolean isRegionNew(StateView view) {
+        return view.jobCount() == 0
+                && view.past().lastAllocation() == null
+                && view.shift().equals(LogShift.NONE);
     }
 
     private static GatewayMessage.AllocationState state(Allocation row, StateView view) {

@@ -47,6 +47,8 @@ public final class GarbageCollector {
     private Stage stage = Stage.RESTING;
     private Cutoffs cutoffs = NOTHING;
     private boolean isForced;
+    private boolean isPassForced;
+    private long forcedIndex;
     private boolean hasProposed;
     private int nextOrdinal;
     private String lastKey = "";
@@ -125,6 +127,11 @@ public final class GarbageCollector {
         nextMs = isForced ? Math.min(nextMs, nowMs) : nextMs;
     }
 
+    /** A number that grows when a forced pass ends: at least the index of the view at its end. 0 before the first. */
+    long forcedIndex() {
+        return forcedIndex;
+    }
+
     /** Log time of the next call to {@link #onTime}; {@code Long.MAX_VALUE} = none. */
     long nextDeadlineMs() {
         return nextMs;
@@ -159,6 +166,7 @@ public final class GarbageCollector {
     private void begin(StateView current, long nowMs) {
         Retention rule = isForced ? retention.forced() : retention;
         cutoffs = rule.cutoffs(current.past(), current.index(), current.logTimeMs(), nowMs);
+        isPassForced = isForced;
         isForced = false;
         hasProposed = false;
         stage = Stage.JOBS;
@@ -186,6 +194,7 @@ public final class GarbageCollector {
             propose(current, nowMs, proposals); // An empty command still records the time, by which rows age.
         }
         stage = Stage.RESTING;
+        forcedIndex = isPassForced ? Math.max(forcedIndex + 1, current.index()) : forcedIndex;
         boolean isPeriodic = retention.intervalMs() > 0;
         nextMs = isForced ? nowMs : isPeriodic ? nowMs + retention.intervalMs() : Long.MAX_VALUE;
     }
@@ -211,7 +220,7 @@ public final class GarbageCollector {
             if (ordinal == StateContent.NONE) {
                 return true;
             }
-            scan(rows, ordinal, rules);
+            scan(current, rows, ordinal, rules);
             ordinal += stage == Stage.NODES ? -1 : 1;
         }
         nextOrdinal = ordinal;
@@ -246,7 +255,7 @@ public final class GarbageCollector {
         };
     }
 
-    private void scan(StateContent rows, int ordinal, GarbageCollectionRules rules) {
+    private void scan(StateView current, StateContent rows, int ordinal, GarbageCollectionRules rules) {
         switch (stage) {
             case RESTING, KEY_VALUES -> throw Invariant.broken("a row is scanned between two passes: ordinal", ordinal);
             case JOBS -> {
@@ -257,7 +266,8 @@ public final class GarbageCollector {
             }
             case ALLOCATIONS -> {
                 Allocation row = rows.allocationAt(ordinal);
-                if (rules.isCollectable(row) || rules.hasEndedInSilence(row)) {
+                if ((rules.isCollectable(row) && !EphemeralDisks.isAwaited(row, current))
+                        || rules.hasEndedInSilence(row)) {
                     batch.allocations.add(row.id());
                 }
             }

@@ -284,6 +284,7 @@ public final class LeaderAgent implements WakeableAgent {
             workCount += leaderTasks.doWork(raft.logTimeMs());
             leaderTasks.expireNodes(handledUntilMs);
             workCount += federation.doWork() + group.doWork();
+            nodeWatches.onForcedCollection(leaderTasks.forcedCollectionIndex());
             workCount += nodeWatches.doWork(seen, raft.logTimeMs());
             workCount += variables.watches().doWork(seen, raft.logTimeMs());
         }

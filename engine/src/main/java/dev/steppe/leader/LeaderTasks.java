@@ -144,6 +144,11 @@ public final class LeaderTasks {
         return periodic.skipped();
     }
 
+    /** See {@link GarbageCollector#forcedIndex}. */
+    long forcedCollectionIndex() {
+        return garbageCollector.forcedIndex();
+    }
+
     /** Collects every row that nothing depends on, regardless of its age. */
     void collect() {
         garbageCollector.force(nowMs);

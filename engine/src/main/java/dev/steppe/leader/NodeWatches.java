@@ -41,6 +41,7 @@ final class NodeWatches {
 
     private final ArrayDeque<Waiting> byDeadline = new ArrayDeque<>();
     private long nextMs;
+    private long forcedCollectionIndex;
 
     private record Waiting(Watch watch, Consumer<Answer> answered, long deadlineMs) {}
 
@@ -111,6 +112,17 @@ final class NodeWatches {
         }
         if (client.waiting != null) {
             changed.add(client);
+        }
+    }
+
+    /**
+     * Tells all clients everything again once a forced garbage collection has ended at {@code index}: they then ask
+     * which of their ended allocations are gone.
+     */
+    void onForcedCollection(long index) {
+        if (index > forcedCollectionIndex) {
+            forcedCollectionIndex = index;
+            onViewAfterGap();
         }
     }
 

@@ -86,6 +86,10 @@ public final class RequestHandler {
             answered.accept(Assignments.states(read, view));
         } else if (ask instanceof GatewayMessage.ReadShutdown read) {
             answered.accept(Assignments.shutdown(read, view));
+        } else if (ask instanceof GatewayMessage.ReadPredecessors read) {
+            answered.accept(EphemeralDisks.predecessors(read, view));
+        } else if (ask instanceof GatewayMessage.ReadDisks read) {
+            answered.accept(EphemeralDisks.disks(read, view, tasks.forcedCollectionIndex()));
         } else if (ask instanceof GatewayMessage.ReadSpec read) {
             answered.accept(Assignments.spec(read, view));
         } else if (proposals.isFull() || reports.isFull() || taskStates.isFull()) {

@@ -39,6 +39,8 @@ final class AuthorizerTest {
             "WatchVariables",
             "ReadSpec",
             "ReadShutdown",
+            "ReadDisks",
+            "ReadPredecessors",
             "ReadAllocationStates",
             "RegisterNodes",
             "ReportAllocations");

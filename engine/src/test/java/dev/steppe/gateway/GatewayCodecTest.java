@@ -140,6 +140,27 @@ final class GatewayCodecTest {
     }
 
     @Example
+    void keepsTheFormOfMessagesAboutDisks() throws MalformedBytes {
+        AllocationId id = new AllocationId(1, 2);
+        List<GatewayMessage> messages = List.of(
+                new GatewayMessage.ReadPredecessors(7, id),
+                new GatewayMessage.Predecessors(7, List.of(new Predecessor(id, "n", "a:1", true))),
+                new GatewayMessage.ReadDisks(7, "n", List.of(id)),
+                new GatewayMessage.Disks(7, List.of(id), List.of(new AwaitedDisk(id, "5")), 9));
+        assertEquals(
+                List.of(
+                        "013c07000000000000000204",
+                        "011e0700000000000000020204026e06613a3101",
+                        "013d0700000000000000026e020204",
+                        "011f0700000000000000020204020204023512"),
+                messages.stream().map(this::hex).toList());
+        for (GatewayMessage message : messages) {
+            byte[] bytes = bytes(message);
+            assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
+        }
+    }
+
+    @Example
     void keepsTheFormOfMessagesAboutShutdowns() throws MalformedBytes {
         GatewayMessage read = new GatewayMessage.ReadShutdown(7, new AllocationId(1, 2));
         GatewayMessage shutdown = new GatewayMessage.Shutdown(7, true);

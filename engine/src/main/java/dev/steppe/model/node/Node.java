@@ -35,6 +35,9 @@ public record Node(
      */
     public static final String CLIENT_ATTRIBUTE = "unique.client.number";
 
+    /** The attribute that names where the node's client has the HTTP API, {@code HOST:PORT}. */
+    public static final String ADDRESS_ATTRIBUTE = "unique.advertise.address";
+
     /**
      * The attribute that tells the machine and directory of a client from others that have a copy of its node id. While
      * a node has it, a registration with another value is refused, unless the node is down and keeps its name.

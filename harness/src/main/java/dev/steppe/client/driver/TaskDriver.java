@@ -76,6 +76,12 @@ public interface TaskDriver extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Gives back disk that no task needs, such as that of images. Called on a thread of its own, one call at a time, so
+     * it may block for long.
+     */
+    default void reclaim(Reclaim reason) throws DriverFault {}
+
     /** Frees threads and connections. Tasks go on running. */
     @Override
     void close();
