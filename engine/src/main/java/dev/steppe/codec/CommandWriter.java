@@ -46,6 +46,7 @@ final class CommandWriter {
     private final TextListWriter writer = new TextListWriter();
     private final ExpandableArrayBuffer nested = new ExpandableArrayBuffer();
     private final WireWriter values = new WireWriter(nested);
+    private final JobEncoder jobs = new JobEncoder();
     private final PlanCodec plans;
     private final CompactPlanCodec compactPlans;
     private final SubmissionsCodec submissions;
@@ -97,7 +98,8 @@ final class CommandWriter {
                 .wrapAndApplyHeader(buffer, offset, header)
                 .checkIndex(command.checkIndex())
                 .submitTimeMs(command.submitTimeMs());
-        message.putJob(nested, 0, nest(JobCodecs.JOB, command.job()));
+        jobs.put(command.job(), values.begin(nested, 0));
+        message.putJob(nested, 0, values.offset());
         return message.limit();
     }
 

@@ -2,12 +2,9 @@ package dev.steppe.codec;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.TemplateCache;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -18,7 +15,7 @@ public final class JobCodec {
     private final WireWriter writer = new WireWriter(hashed);
     private final WireReader reader = new WireReader(hashed);
     private final JobTemplates templates = new JobTemplates(16); // There is a codec for each connection.
-    private final TemplateCache<byte[]> rests = new TemplateCache<>(); // what follows key and name
+    private final JobEncoder encoder = new JobEncoder();
     private final MessageDigest digest = newDigest();
 
     /**
@@ -38,27 +35,20 @@ public final class JobCodec {
 
     /**
      * Hash of the whole spec, equal on every replica: the first 64 bits of the SHA-256 of its binary form, which makes
-     * accidental collisions negligible. Costs an encoding, unless a job of the same template was hashed before.
+     * accidental collisions negligible. Encodes the groups of a template once.
      */
     public long specHash(Job job) {
-        BasicCodecs.JOB_KEY.put(job.key(), writer.begin(hashed, 0));
-        int headBytes = writer.text(job.name()).offset();
-        TaskGroup first = job.groups().isEmpty() ? null : job.groups().get(0);
-        byte[] rest = first == null ? null : rests.get(job, first);
-        if (rest == null) {
-            JobCodecs.putRest(job, writer);
-            rest = Arrays.copyOfRange(hashed.byteArray(), headBytes, writer.offset());
-            if (first != null && rest.length <= JobTemplates.BYTES_MAX) {
-                rests.put(job, first, rest);
-            }
-        }
-        digest.update(hashed.byteArray(), 0, headBytes);
-        return ByteBuffer.wrap(digest.digest(rest)).getLong();
+        encoder.put(job, writer.begin(hashed, 0));
+        return hashOf(writer.offset());
     }
 
     /** The same for a job whose binary form is known. */
     public long specHash(DirectBuffer buffer, int offset, int lengthBytes) {
         hashed.putBytes(0, buffer, offset, lengthBytes);
+        return hashOf(lengthBytes);
+    }
+
+    private long hashOf(int lengthBytes) {
         digest.update(hashed.byteArray(), 0, lengthBytes);
         return ByteBuffer.wrap(digest.digest()).getLong();
     }

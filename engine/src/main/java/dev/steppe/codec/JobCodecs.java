@@ -108,7 +108,7 @@ public final class JobCodecs {
                             RequirementCodecs.LIFE.take(in)))
             .rows();
 
-    private static final ValueCodec<List<TaskGroup>> GROUPS = ValueCodec.<TaskGroup>of(
+    static final ValueCodec<List<TaskGroup>> GROUPS = ValueCodec.<TaskGroup>of(
                     (one, out) -> {
                         out.text(one.name()).var(one.count());
                         ConditionCodecs.CONSTRAINTS.put(one.constraints(), out);
@@ -144,7 +144,9 @@ public final class JobCodecs {
             (one, out) -> {
                 BasicCodecs.JOB_KEY.put(one.key(), out);
                 out.text(one.name());
-                putRest(one, out);
+                putBeforeGroups(one, out);
+                GROUPS.put(one.groups(), out);
+                putAfterGroups(one, out);
             },
             in -> takeRest(BasicCodecs.JOB_KEY.take(in), in.text(), in));
 
@@ -153,19 +155,29 @@ public final class JobCodecs {
 
     private JobCodecs() {}
 
-    /** Writes what follows key and name. */
-    static void putRest(Job one, ValueWriter out) {
+    /** Writes what stands between name and groups. */
+    static void putBeforeGroups(Job one, ValueWriter out) {
         out.var(one.priority()).flag(one.allAtOnce());
         BasicCodecs.TEXTS.put(one.datacenters(), out);
         ConditionCodecs.CONSTRAINTS.put(one.constraints(), out);
         BasicCodecs.TEXT_MAP.put(one.meta(), out);
-        GROUPS.put(one.groups(), out);
+    }
+
+    static void putAfterGroups(Job one, ValueWriter out) {
         MULTIREGION.putOptional(one.multiregion(), out);
         BasicCodecs.OPAQUE.put(one.opaque(), out);
         EnumCodec.JOB_TYPE.put(one.type(), out);
         POOL.put(one.nodePool(), out);
         ConditionCodecs.PREFERENCES.put(one.preferences(), out);
         LINEAGE.put(one.lineage(), out);
+    }
+
+    /** Moves from the end of the name to the meta. */
+    static void skipToMeta(WireReader in) throws MalformedBytes {
+        in.number();
+        in.flag();
+        BasicCodecs.TEXTS.take(in);
+        ConditionCodecs.CONSTRAINTS.take(in);
     }
 
     /** Reads what follows key and name. */

@@ -3,19 +3,22 @@ package dev.steppe.codec;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import java.util.Arrays;
+import java.util.SortedMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads jobs. Those that differ from an earlier one only in key and name get its objects for everything else: most jobs
- * of a region come from a few templates, and then cost neither the time to read their groups nor the memory to keep
- * them. Owned by one thread.
+ * Reads jobs. Those that differ from an earlier one only in key, name and meta get its objects for everything else:
+ * most jobs of a region come from a few templates, and then cost neither the time to read their groups nor the memory
+ * to keep them. Owned by one thread.
  */
 final class JobTemplates {
     /** Where a template may be: at its first place, or at those that differ in the last bits. */
     private static final int PLACES = 4;
+
     /** Longer jobs are rarely one of many. */
     static final int BYTES_MAX = 1 << 12;
+
     // 2^64 / golden ratio
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
@@ -23,14 +26,19 @@ final class JobTemplates {
     private byte[] rest = {};
     private final UnsafeBuffer words = new UnsafeBuffer(rest);
     private @Nullable Template[] templates = {};
+    private @Nullable Template latest;
 
-    /** A job, and its bytes without key and name. */
+    /** A job, and its bytes without key and name, of which the meta takes [{@code metaFrom}, {@code metaTo}). */
     private static final class Template {
         private final byte[] bytes;
+        private final int metaFrom;
+        private final int metaTo;
         private final Job job;
 
-        private Template(byte[] bytes, Job job) {
+        private Template(byte[] bytes, int metaFrom, int metaTo, Job job) {
             this.bytes = bytes;
+            this.metaFrom = metaFrom;
+            this.metaTo = metaTo;
             this.job = job;
         }
     }
@@ -60,35 +68,62 @@ final class JobTemplates {
             words.wrap(rest);
         }
         in.copyRest(rest);
-        int place = placeOf(lengthBytes);
+        int startOffset = in.offset();
+        skipToMeta(in, lengthBytes);
+        int metaFrom = in.offset() - startOffset;
+        for (int textCount = 2 * in.count(2); textCount > 0; textCount--) {
+            in.skip(in.count(1));
+        }
+        int metaTo = in.offset() - startOffset;
+
+        int place = (int) (hash(hash(0, 0, metaFrom), metaTo, lengthBytes) >>> 32) & (templatesMax - 1);
         for (int i = 0; i < PLACES; i++) {
             Template template = templates[place ^ i];
             if (template == null) {
                 place ^= i;
                 break;
             }
-            if (Arrays.equals(template.bytes, 0, template.bytes.length, rest, 0, lengthBytes)) {
-                in.skip(lengthBytes);
-                return template.job.named(key, name);
+            if (Arrays.equals(template.bytes, template.metaTo, template.bytes.length, rest, metaTo, lengthBytes)
+                    && Arrays.equals(template.bytes, 0, template.metaFrom, rest, 0, metaFrom)) {
+                latest = template;
+                boolean hasSameMeta = Arrays.equals(template.bytes, metaFrom, template.metaTo, rest, metaFrom, metaTo);
+                SortedMap<String, String> meta = hasSameMeta
+                        ? template.job.meta()
+                        : BasicCodecs.TEXT_MAP.take(in.moveTo(startOffset + metaFrom));
+                in.moveTo(startOffset + lengthBytes);
+                return template.job.instance(key, name, meta);
             }
         }
-        Job job = JobCodecs.takeRest(key, name, in);
+        Job job = JobCodecs.takeRest(key, name, in.moveTo(startOffset));
         if (in.restBytes() == 0) {
-            templates[place] = new Template(Arrays.copyOf(rest, lengthBytes), job);
+            latest = new Template(Arrays.copyOf(rest, lengthBytes), metaFrom, metaTo, job);
+            templates[place] = latest;
         }
         return job;
     }
 
-    private int placeOf(int lengthBytes) {
-        long hash = lengthBytes;
-        int at = 0;
-        for (; at + Long.BYTES <= lengthBytes; at += Long.BYTES) {
+    /** The fields before the meta have no length; but if they begin as those of the latest job, they are these. */
+    private void skipToMeta(WireReader in, int lengthBytes) throws MalformedBytes {
+        Template known = latest;
+        if (known != null
+                && known.metaFrom <= lengthBytes
+                && Arrays.equals(known.bytes, 0, known.metaFrom, rest, 0, known.metaFrom)) {
+            in.skip(known.metaFrom);
+        } else {
+            JobCodecs.skipToMeta(in);
+        }
+    }
+
+    private long hash(long seed, int from, int to) {
+        long hash = seed + to - from;
+        int at = from;
+        for (; at + Long.BYTES <= to; at += Long.BYTES) {
             hash = (hash ^ words.getLong(at)) * GOLDEN;
             hash ^= hash >>> 32;
         }
-        for (; at < lengthBytes; at++) {
+        for (; at < to; at++) {
             hash = (hash ^ rest[at]) * GOLDEN;
         }
-        return (int) (hash >>> 32) & (templatesMax - 1);
+        return hash;
     }
 }

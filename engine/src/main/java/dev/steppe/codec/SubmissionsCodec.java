@@ -21,6 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SubmissionsCodec {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final JobEncoder encoder = new JobEncoder();
     private final WordTable names = new WordTable();
     private final JobTemplates templates = new JobTemplates(1 << 10);
     private final WireWriter writer = new WireWriter(new UnsafeBuffer(new byte[0]));
@@ -77,7 +78,7 @@ final class SubmissionsCodec {
         names.put(job.name(), writer);
         writer.var(one.checkIndex()).var(one.submitTimeMs() - submitTimeMs);
         submitTimeMs = one.submitTimeMs();
-        JobCodecs.putRest(job, jobWriter.begin(bytes, 0));
+        encoder.putRest(job, jobWriter.begin(bytes, 0));
         int lengthBytes = jobWriter.offset();
         int begin = commonBegin(lengthBytes);
         int end = commonEnd(lengthBytes, begin);

@@ -185,6 +185,12 @@ public class WireReader {
         take(lengthBytes);
     }
 
+    /** Moves to a position within the message. */
+    WireReader moveTo(int offset) {
+        atOffset = offset;
+        return this;
+    }
+
     /** Number of bytes from the position to the end. */
     int restBytes() {
         return endOffset - atOffset;

@@ -75,10 +75,21 @@ public class WireWriter implements ValueWriter {
     /** Length, then the bytes. */
     @Override
     public WireWriter bytes(byte[] value) {
-        var(value.length);
-        buffer.putBytes(atOffset, value);
-        atOffset += value.length;
+        return var(value.length).append(value);
+    }
+
+    /** Bytes that are encoded already. */
+    WireWriter append(byte[] encoded) {
+        buffer.putBytes(atOffset, encoded);
+        atOffset += encoded.length;
         return this;
+    }
+
+    /** A copy of the bytes from {@code fromOffset} to the position. */
+    byte[] writtenSince(int fromOffset) {
+        byte[] written = new byte[atOffset - fromOffset];
+        buffer.getBytes(fromOffset, written);
+        return written;
     }
 
     /** A list of strings. */

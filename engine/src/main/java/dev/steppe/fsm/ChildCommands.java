@@ -100,7 +100,7 @@ final class ChildCommands {
                 key,
                 meta,
                 withPayload(spec.opaque(), command.payload()),
-                new Lineage(null, rule, command.parent().id(), true));
+                new Lineage(null, rule, parent.key().id(), true));
         return jobs.register(entry, ofOneRegion(entry, child), -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
     }
 
@@ -180,10 +180,7 @@ final class ChildCommands {
     }
 
     private static Job child(Job parent, JobKey key, SortedMap<String, String> meta, Opaque opaque, Lineage lineage) {
-        return parent.toBuilder()
-                .key(key)
-                .name(key.id())
-                .meta(meta)
+        return parent.instance(key, key.id(), meta).toBuilder()
                 .opaque(opaque)
                 .lineage(lineage)
                 .build();
@@ -191,7 +188,7 @@ final class ChildCommands {
 
     /** A parent that is rolled out over regions launches its children in each region by itself. */
     private static Job ofOneRegion(EntryTx entry, Job child) {
-        return entry.state().follows(ApplyRule.ROLLOUTS_WAIT_FOR_DEPLOYMENTS_ONLY)
+        return child.multiregion() != null && entry.state().follows(ApplyRule.ROLLOUTS_WAIT_FOR_DEPLOYMENTS_ONLY)
                 ? child.withMultiregion(null)
                 : child;
     }

@@ -30,6 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class RowReader {
     private final ReferenceReader in = new ReferenceReader();
+    private final LoadedTemplates templates = new LoadedTemplates();
 
     /** Starts reading at {@code offset}. */
     WireReader begin(DirectBuffer source, int offset, int lengthBytes) {
@@ -70,7 +71,8 @@ final class RowReader {
     }
 
     JobVersion version() throws MalformedBytes {
-        return JobCodecs.VERSION.take(in);
+        JobVersion row = JobCodecs.VERSION.take(in);
+        return row.toBuilder().spec(templates.shared(row.spec())).build();
     }
 
     /** @param hasCovered whether the format has versions that are covered by others */

@@ -6,11 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.model.job.ImpossibleConditions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobRules;
+import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.ValidJobs;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
@@ -26,6 +33,35 @@ final class JobTemplatesTest {
         assertEquals(job("render-2", 500), second);
         assertSame(first.groups(), second.groups());
         assertTrue(second.isLike(first));
+    }
+
+    @Test
+    void sharesTheTemplateOfJobsWithTheirOwnMeta() throws MalformedBytes {
+        Job first = read(job("render-1", 500));
+        for (Map<String, String> meta : List.of(Map.of("frame", "1"), Map.of("frame", "22", "b", ""), first.meta())) {
+            read(job("other", 500).withPlace(List.of("dc2", "dc3"), new TreeMap<>(meta)));
+            Job job = job("render-2", 500).withPlace(first.datacenters(), new TreeMap<>(meta));
+            Job second = read(job);
+            assertEquals(job, second);
+            assertTrue(second.hasTemplateOf(first));
+            assertEquals(meta.isEmpty(), second.isLike(first));
+        }
+    }
+
+    @Test
+    void checksTheOwnFieldsOfAJobWhoseTemplateIsValid() {
+        ValidJobs valid = new ValidJobs();
+        Job first = job("a", 500);
+        assertEquals(List.of(), JobRules.check(first, ImpossibleConditions.NONE, valid));
+        for (Job job : List.of(
+                first.instance(first.key(), "b", new TreeMap<>(Map.of("", "no key"))),
+                first.instance(first.key(), "line\nbreak", first.meta()),
+                first.toBuilder().opaque(Opaque.of(new byte[1 << 20])).build(),
+                first.withLineage(new Lineage(new Lineage.Periodic(true, List.of(), false, "UTC"), null, "", false)))) {
+            assertTrue(job.hasTemplateOf(first));
+            assertEquals(1, JobRules.check(job).size());
+            assertEquals(JobRules.check(job), JobRules.check(job, ImpossibleConditions.NONE, valid));
+        }
     }
 
     @Test

@@ -1,11 +1,10 @@
 package dev.steppe.base;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Rejects null arguments of embedders with a {@code NullPointerException} that names the argument: an accepted null
@@ -43,11 +42,24 @@ public final class Required {
         if (value(what, values).isEmpty()) {
             return Collections.emptySortedMap();
         }
-        TreeMap<String, V> copy = new TreeMap<>();
-        for (Map.Entry<String, V> entry : values.entrySet()) {
-            String key = value("a key of " + what, entry.getKey());
-            copy.put(key, value(what + "[" + key + "]", entry.getValue()));
+        if (values instanceof ArraySortedMap) {
+            return values;
         }
-        return Collections.unmodifiableSortedMap(copy);
+        String[] keys = values.keySet().toArray(new String[0]);
+        for (String key : keys) {
+            if (key == null) {
+                throw new NullPointerException("a key of " + what + " must not be null");
+            }
+        }
+        Arrays.sort(keys);
+        Object[] copies = new Object[keys.length];
+        for (int i = 0; i < keys.length; i++) {
+            V copy = values.get(keys[i]);
+            if (copy == null) {
+                throw new NullPointerException(what + "[" + keys[i] + "] must not be null");
+            }
+            copies[i] = copy;
+        }
+        return new ArraySortedMap<>(keys, copies);
     }
 }

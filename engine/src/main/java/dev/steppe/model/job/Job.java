@@ -1,5 +1,6 @@
 package dev.steppe.model.job;
 
+import dev.steppe.base.ArraySortedMap;
 import dev.steppe.base.Required;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
@@ -131,24 +132,38 @@ public record Job(
         return toBuilder().key(newKey).name(newName).build();
     }
 
-    /**
-     * Whether the jobs are known to differ at most in key and name: they share the objects that hold the rest. Jobs
-     * that were read one by one may be equal without sharing them. O(1), and O(entries) with a {@code meta}.
-     */
+    /** Another job of the same template, see {@link #hasTemplateOf}. It shares as much as it can with this job. */
+    public Job instance(JobKey newKey, String newName, SortedMap<String, String> newMeta) {
+        boolean isNeighbour = newKey.namespace().equals(key.namespace());
+        return toBuilder()
+                .key(isNeighbour ? new JobKey(key.namespace(), newKey.id()) : newKey)
+                .name(newName)
+                .meta(ArraySortedMap.sharingKeys(Required.map("Job.meta", newMeta), meta))
+                .build();
+    }
+
+    /** Whether the jobs have one template, and are known to differ at most in key and name. */
     @SuppressWarnings("ReferenceEquality") // Comparing the values would cost what this saves.
     public boolean isLike(Job other) {
+        return hasTemplateOf(other) && lineage == other.lineage && opaque == other.opaque && meta.equals(other.meta);
+    }
+
+    /**
+     * Whether the jobs are known to differ at most in their own fields: key, name, meta, lineage and {@code opaque},
+     * which has the payload of a dispatch. Such jobs share the objects that hold the rest; jobs that were built one by
+     * one may be equal without sharing them. O(1).
+     */
+    @SuppressWarnings("ReferenceEquality") // Comparing the values would cost what this saves.
+    public boolean hasTemplateOf(Job other) {
         return groups == other.groups
                 && constraints == other.constraints
                 && datacenters == other.datacenters
                 && preferences == other.preferences
-                && lineage == other.lineage
                 && multiregion == other.multiregion
-                && opaque == other.opaque
                 && type == other.type
                 && priority == other.priority
                 && allAtOnce == other.allAtOnce
-                && nodePool.equals(other.nodePool)
-                && meta.equals(other.meta);
+                && nodePool.equals(other.nodePool);
     }
 
     /** The same job with another priority, 1..100. */

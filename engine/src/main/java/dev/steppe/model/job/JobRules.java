@@ -77,8 +77,8 @@ public final class JobRules {
     }
 
     /**
-     * The same, faster for jobs like one in {@code valid}, to which valid jobs are added. Pass the same
-     * {@code conditions} each time.
+     * The same, faster for jobs with the template of a job in {@code valid}, to which valid jobs are added. Pass the
+     * same {@code conditions} each time.
      */
     public static List<JobProblem> check(Job job, ImpossibleConditions conditions, ValidJobs valid) {
         return check(job, conditions, valid, Bounds.WIDE);
@@ -86,22 +86,35 @@ public final class JobRules {
 
     /** The same within {@code bounds}, which may only widen between calls with the same {@code valid}. */
     public static List<JobProblem> check(Job job, ImpossibleConditions conditions, ValidJobs valid, Bounds bounds) {
+        if (valid.hasTemplateOf(job) && hasValidOwnFields(job, bounds)) {
+            return List.of();
+        }
         JobRules rules = new JobRules(job, conditions, bounds);
         rules.identity();
-        if (valid.hasLike(job)) {
-            return rules.problems.problems();
-        }
         rules.places();
         rules.lineage();
         rules.groups();
         rules.counts();
         rules.volume();
         List<JobProblem> problems = rules.problems.problems();
-        // Another name must not make the text too long.
+        // The own fields of another job may take the other half.
         if (problems.isEmpty() && rules.problems.textBytes() < TEXTS_MAX_BYTES / 2) {
             valid.add(job);
         }
         return problems;
+    }
+
+    /**
+     * Whether {@code job} is known to be valid if a job of its template ({@link Job#hasTemplateOf}) was, with less than
+     * half of {@link #TEXTS_MAX_BYTES}. If not, {@link #check} has the problems, if there are any.
+     */
+    public static boolean hasValidOwnFields(Job job, Bounds bounds) {
+        JobRules rules = new JobRules(job, ImpossibleConditions.NONE, bounds);
+        rules.identity();
+        rules.problems.texts(FieldPath.of("Meta"), job.meta());
+        rules.problems.opaque(job.opaque());
+        rules.lineage();
+        return rules.problems.problems().isEmpty() && rules.problems.textBytes() < TEXTS_MAX_BYTES / 2;
     }
 
     private void identity() {

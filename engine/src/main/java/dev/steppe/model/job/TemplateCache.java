@@ -4,10 +4,10 @@ import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what was derived from a group, for all jobs from the same template ({@link Job#isLike}). A look-up compares
- * objects, not their contents. Forgets everything when it is full. Owned by one thread.
+ * Remembers what was derived from a group, for all jobs from the same template ({@link Job#hasTemplateOf}). A look-up
+ * compares objects, not their contents. Forgets everything when it is full. Owned by one thread.
  *
- * @param <V> what depends neither on the key nor on the name of a job
+ * @param <V> what depends on the template alone
  */
 public final class TemplateCache<V> {
     private static final int GROUPS_MAX = 1 << 10;
@@ -16,10 +16,10 @@ public final class TemplateCache<V> {
 
     private record Entry<V>(Job job, V value) {}
 
-    /** The value for {@code group} of a job like {@code job}; null if there is none. */
+    /** The value for {@code group} of a job with the template of {@code job}; null if there is none. */
     public @Nullable V get(Job job, TaskGroup group) {
         Entry<V> entry = entries.get(group);
-        return entry != null && entry.job.isLike(job) ? entry.value : null;
+        return entry != null && entry.job.hasTemplateOf(job) ? entry.value : null;
     }
 
     /** Remembers the value for {@code group} of {@code job}. */

@@ -4,8 +4,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
- * Remembers valid jobs, so that of the next job from the same template ({@link Job#isLike}) only key and name are
- * checked. Owned by one thread.
+ * Remembers valid jobs, so that of the next job from the same template ({@link Job#hasTemplateOf}) only its own fields
+ * are checked. Owned by one thread.
  */
 public final class ValidJobs {
     private static final int JOBS_MAX = 1 << 10;
@@ -13,10 +13,10 @@ public final class ValidJobs {
     /** By their groups, as objects. Look-up only, never iterated. */
     private final IdentityHashMap<List<TaskGroup>, Job> jobs = new IdentityHashMap<>();
 
-    /** Whether a job that differs at most in key and name was valid. */
-    boolean hasLike(Job job) {
+    /** Whether a job of the same template was valid. */
+    boolean hasTemplateOf(Job job) {
         Job known = jobs.get(job.groups());
-        return known != null && known.isLike(job);
+        return known != null && known.hasTemplateOf(job);
     }
 
     void add(Job job) {

@@ -1,0 +1,47 @@
+package dev.steppe.state;
+
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.Opaque;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Lets the jobs of an image share their templates again ({@link Job#hasTemplateOf}), so that a restored state takes no
+ * more memory than the one that was saved. Owned by the image reader.
+ */
+final class LoadedTemplates {
+    /** A region of unique jobs must not keep a second record for each while it loads. */
+    private static final int TEMPLATES_MAX = 1 << 14;
+
+    private static final JobKey ANY_KEY = JobKey.of("template");
+
+    /** The first job of each template, by the job without its own fields. Look-up only, never iterated. */
+    private final Map<Job, Job> firstJobs = new HashMap<>();
+
+    /** A job equal to {@code job}, which shares all that it can with the first job of its template. */
+    Job shared(Job job) {
+        if (firstJobs.size() == TEMPLATES_MAX) {
+            firstJobs.clear();
+        }
+        Job template = job.toBuilder()
+                .key(ANY_KEY)
+                .name("")
+                .meta(Collections.emptySortedMap())
+                .opaque(Opaque.NONE)
+                .lineage(Lineage.NONE)
+                .build();
+        Job first = firstJobs.putIfAbsent(template, job);
+        if (first == null) {
+            return job;
+        }
+        return first
+                .instance(job.key(), job.name(), job.meta().equals(first.meta()) ? first.meta() : job.meta())
+                .toBuilder()
+                .opaque(job.opaque().equals(first.opaque()) ? first.opaque() : job.opaque())
+                .lineage(job.lineage().equals(first.lineage()) ? first.lineage() : job.lineage())
+                .build();
+    }
+}

@@ -1,0 +1,137 @@
+package dev.steppe.base;
+
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable map of texts in their natural order, in two arrays. Records that are built of one another share it
+ * without a copy, and it takes less than half the memory of a tree.
+ *
+ * @param <V> type of the values, which are never null
+ */
+@SuppressWarnings("JdkObsolete") // The records of the model declare this type.
+public final class ArraySortedMap<V> extends AbstractMap<String, V> implements SortedMap<String, V> {
+    private final String[] keys;
+    private final Object[] values;
+
+    /** Takes over the arrays; {@code keys} ascend. */
+    ArraySortedMap(String[] keys, Object[] values) {
+        this.keys = keys;
+        this.values = values;
+    }
+
+    /** A map equal to {@code map}, which shares the keys of {@code sibling} if both are of this class and alike. */
+    public static <V> SortedMap<String, V> sharingKeys(SortedMap<String, V> map, SortedMap<String, V> sibling) {
+        return map instanceof ArraySortedMap<V> own
+                        && sibling instanceof ArraySortedMap<V> other
+                        && own.keys != other.keys
+                        && Arrays.equals(own.keys, other.keys)
+                ? new ArraySortedMap<>(other.keys, own.values)
+                : map;
+    }
+
+    @Override
+    public int size() {
+        return keys.length;
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+        return Arrays.binarySearch(keys, (String) key) >= 0;
+    }
+
+    @Override
+    public @Nullable V get(Object key) {
+        int position = Arrays.binarySearch(keys, (String) key);
+        return position < 0 ? null : valueAt(position);
+    }
+
+    @SuppressWarnings("unchecked") // Only values of type V are stored.
+    private V valueAt(int position) {
+        return (V) values[position];
+    }
+
+    @Override
+    public Set<Map.Entry<String, V>> entrySet() {
+        return new Entries();
+    }
+
+    @Override
+    public @Nullable Comparator<? super String> comparator() {
+        return null;
+    }
+
+    @Override
+    public String firstKey() {
+        return keyAt(0);
+    }
+
+    @Override
+    public String lastKey() {
+        return keyAt(keys.length - 1);
+    }
+
+    private String keyAt(int position) {
+        if (position < 0 || position >= keys.length) {
+            throw new NoSuchElementException();
+        }
+        return keys[position];
+    }
+
+    @Override
+    public SortedMap<String, V> subMap(String fromKey, String toKey) {
+        return slice(positionFrom(fromKey), positionFrom(toKey));
+    }
+
+    @Override
+    public SortedMap<String, V> headMap(String toKey) {
+        return slice(0, positionFrom(toKey));
+    }
+
+    @Override
+    public SortedMap<String, V> tailMap(String fromKey) {
+        return slice(positionFrom(fromKey), keys.length);
+    }
+
+    /** The position of the first key that is not below {@code key}. */
+    private int positionFrom(String key) {
+        int position = Arrays.binarySearch(keys, key);
+        return position < 0 ? -position - 1 : position;
+    }
+
+    private SortedMap<String, V> slice(int from, int to) {
+        return new ArraySortedMap<>(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(values, from, to));
+    }
+
+    private final class Entries extends AbstractSet<Map.Entry<String, V>> {
+        @Override
+        public int size() {
+            return keys.length;
+        }
+
+        @Override
+        public Iterator<Map.Entry<String, V>> iterator() {
+            return new Iterator<>() {
+                private int position;
+
+                @Override
+                public boolean hasNext() {
+                    return position < keys.length;
+                }
+
+                @Override
+                public Map.Entry<String, V> next() {
+                    return Map.entry(keyAt(position), valueAt(position++));
+                }
+            };
+        }
+    }
+}
