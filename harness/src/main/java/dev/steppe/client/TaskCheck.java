@@ -4,6 +4,7 @@ import dev.steppe.agent.json.GroupSettings;
 import dev.steppe.agent.json.GroupSettings.Check;
 import dev.steppe.agent.json.GroupSettings.Service;
 import dev.steppe.agent.json.GroupSettings.Template;
+import dev.steppe.agent.json.JobFinding;
 import dev.steppe.agent.json.JobFinding.Severity;
 import dev.steppe.client.JobCheck.Findings;
 import dev.steppe.client.artifact.ArtifactFault;
@@ -25,6 +26,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -278,6 +280,18 @@ final class TaskCheck {
         }
         unknown(field, targets, findings);
         absentServices(field, text, findings);
+    }
+
+    /** Whether {@link #targets} finds nothing in the values, whatever their job is. */
+    static boolean isPlain(Map<String, String> values) {
+        List<JobFinding> found = new ArrayList<>();
+        for (String text : values.values()) {
+            absentServices("", text, new Findings(found::add, "", ""));
+            if (text.contains(TARGET) || !found.isEmpty()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static Stream<String> texts(Object value) {

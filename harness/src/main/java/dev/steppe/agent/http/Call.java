@@ -54,10 +54,10 @@ record Call(Region region, Regions regions, Map<String, String> path, Query quer
         return first < bytes.length && bytes[first] == '{' ? parsed() : MissingNode.getInstance();
     }
 
-    /** The flags and numbers at the top of the body, read without building the rest, which may be a large job. */
+    /** The flags and numbers beside the job of the body, read without building the rest, which may be large. */
     JsonNode options() {
         ObjectNode options = MAPPER.createObjectNode();
-        try (JsonParser parser = InputCheck.JSON.createParser(body.bytes())) {
+        try (JsonParser parser = InputCheck.JSON.createParser(body.jobBody().envelope())) {
             parser.nextToken();
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 Field field = Field.find(inputs.fields(), parser.currentName());

@@ -1,5 +1,6 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.agent.json.JobBody;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,8 @@ final class Content {
     private final byte[] bytes;
     private volatile boolean isSent;
     private volatile @Nullable ByteBuffer outside;
+
+    private volatile @Nullable JobBody jobBody;
 
     private Content(byte[] bytes) {
         this.bytes = bytes;
@@ -30,6 +33,16 @@ final class Content {
     /** Not to be changed. */
     byte[] bytes() {
         return bytes;
+    }
+
+    /** The bytes as those of a request with a job; split at the first call. */
+    JobBody jobBody() {
+        JobBody known = jobBody;
+        if (known == null) {
+            known = JobBody.of(bytes);
+            jobBody = known;
+        }
+        return known;
     }
 
     /**

@@ -71,8 +71,9 @@ final class InputCheck {
     private void body(Content body) {
         List<Field> declared = new ArrayList<>(route.inputs().fields());
         declared.addAll(Inputs.COMMON_FIELDS);
+        boolean hasJob = declared.contains(Inputs.JOB);
         boolean isObject = false; // Some clients send a form where no body is defined.
-        try (JsonParser parser = JSON.createParser(body.bytes())) {
+        try (JsonParser parser = JSON.createParser(hasJob ? body.jobBody().envelope() : body.bytes())) {
             isObject = parser.nextToken() == JsonToken.START_OBJECT;
             if (isObject) {
                 object(parser, "", declared);

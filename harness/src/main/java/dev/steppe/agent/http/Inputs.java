@@ -22,6 +22,9 @@ record Inputs(List<String> parameters, List<Field> fields) {
      */
     static final List<String> COMMON_PARAMETERS = List.of("region", "namespace", "pretty", "index", "wait", "stale");
 
+    /** A job, whose fields the route checks. */
+    static final Field JOB = Field.any("Job");
+
     static final Field NAMESPACE = Field.ofQuery("Namespace", "namespace");
 
     /** Clients add these to any body. A route that declares a field of the same name reads it by itself. */

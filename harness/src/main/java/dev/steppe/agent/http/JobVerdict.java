@@ -8,7 +8,7 @@ import dev.steppe.agent.json.JobFinding;
 import dev.steppe.agent.json.JobFinding.Severity;
 import dev.steppe.agent.json.JobReading;
 import dev.steppe.agent.json.JobRequest;
-import dev.steppe.client.JobCheck;
+import dev.steppe.client.CachedJobCheck;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.state.StateView;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record JobVerdict(List<String> errors, List<String> warnings) {
     private static final int ERROR = 500;
-    private static final JobCheck CHECK = new JobCheck();
+    private static final CachedJobCheck CHECK = new CachedJobCheck();
 
     static JobVerdict of(JobRequest request, Region region) {
         if (!(request.reading() instanceof JobReading.Accepted accepted)) {
@@ -44,6 +44,9 @@ record JobVerdict(List<String> errors, List<String> warnings) {
      */
     static JobVerdict of(JobReading.Accepted reading, @Nullable Job stored, BooleanSupplier hasOtherNodes) {
         List<JobFinding> findings = CHECK.findings(reading.job());
+        if (findings.isEmpty()) {
+            return new JobVerdict(List.of(), reading.warnings());
+        }
         List<JobFinding> errors = new ArrayList<>(findings);
         errors.removeIf(finding -> finding.severity() == Severity.IGNORED);
         if (!errors.isEmpty() && hasOtherNodes.getAsBoolean()) {

@@ -10,6 +10,7 @@ import dev.steppe.agent.http.Region.Done;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.json.JobReading;
 import dev.steppe.agent.json.JobRequest;
+import dev.steppe.agent.json.JobRequestReader;
 import dev.steppe.agent.json.StoredSpelling;
 import dev.steppe.api.DryRun;
 import dev.steppe.command.Command;
@@ -37,6 +38,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +54,7 @@ final class JobWrites {
     static final Field JOB_ID = Field.ofPath("JobID", "job");
     static final Field POLICY_OVERRIDE = Field.warned("PolicyOverride", "Steppe has no Sentinel policies");
     /** Of every request that {@link JobRequest} reads. */
-    private static final List<Field> JOB_FIELDS =
-            List.of(Field.any("Job"), Field.text("Region"), Field.text("Namespace"));
+    private static final List<Field> JOB_FIELDS = List.of(Inputs.JOB, Field.text("Region"), Field.text("Namespace"));
 
     private static final List<Field> PRESERVATION_FIELDS =
             List.of(Field.flag("PreserveCounts"), Field.flag("PreserveResources"));
@@ -79,6 +80,7 @@ final class JobWrites {
             POLICY_OVERRIDE);
 
     private final LongSupplier wallClock;
+    private final JobRequestReader requests = new JobRequestReader();
 
     JobWrites(LongSupplier wallClock) {
         this.wallClock = wallClock;
@@ -155,21 +157,22 @@ final class JobWrites {
             Region region,
             @Nullable JobSource source,
             int evalPriority,
-            JobVerdict verdict) {
+            JobVerdict verdict,
+            JsonNode options) {
         Submitted with(Job newJob, long newCheckIndex) {
-            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority, verdict);
+            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority, verdict, options);
         }
     }
 
-    private static JobRequest request(Call call) {
+    private JobRequest request(Call call) {
         try {
-            return JobRequest.read(call.body().bytes(), call.query().text("namespace"));
+            return requests.read(call.body().jobBody(), call.query().text("namespace"));
         } catch (JobRequest.Malformed malformed) {
             throw new RequestRefused(BAD_REQUEST, String.valueOf(malformed.getMessage()));
         }
     }
 
-    private static Submitted submitted(Call call) {
+    private Submitted submitted(Call call) {
         JobRequest request = request(call);
         if (!(request.reading() instanceof JobReading.Accepted accepted)) {
             throw new RequestRefused(ERROR, String.join("\n", request.problems()));
@@ -190,20 +193,21 @@ final class JobWrites {
         JobVerdict verdict = JobVerdict.of(request, region);
         verdict.refuseErrors();
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
+        JsonNode options = call.options();
         return new Submitted(
                 stored == null ? job : StoredSpelling.of(job, stored.spec()),
                 request.checkIndex(),
                 request.checkIndexes(),
                 region,
                 request.source(),
-                evalPriority(call, job),
-                verdict);
+                evalPriority(options, job),
+                verdict,
+                options);
     }
 
     /** A rollout creates the evaluations of a job of several regions, each when its region starts. */
-    private static int evalPriority(Call call, Job job) {
-        int priority =
-                priority("EvalPriority", call.options().path("EvalPriority").asLong());
+    private static int evalPriority(JsonNode options, Job job) {
+        int priority = priority("EvalPriority", options.path("EvalPriority").asLong());
         if (priority != 0 && job.multiregion() != null) {
             throw new RequestRefused(
                     BAD_REQUEST, "EvalPriority is not supported for a job of several regions: set the job's priority");
@@ -233,7 +237,7 @@ final class JobWrites {
 
     private CompletionStage<Written> submit(Call call) {
         Submitted submitted = submitted(call);
-        JsonNode options = call.options();
+        JsonNode options = submitted.options();
         if (options.path("JobModifyIndex").asLong() != 0 && submitted.checkIndex() == Command.ANY_INDEX) {
             throw new RequestRefused(
                     BAD_REQUEST, "JobModifyIndex is checked only with EnforceIndex: set both, or neither");
@@ -310,11 +314,8 @@ final class JobWrites {
     static CompletionStage<Written> register(Region region, Job job, SubmitRequest request, Opaque source) {
         StateView before = region.access().view();
         Opaque carried = region.commitsTogether() && SubmissionRoutes.isKeepable(source) ? source : Opaque.NONE;
-        return region.ask(requestId -> request.of(requestId, carried))
-                .thenCompose(done -> region.feed()
-                        .reached(region.access().view().index())
-                        .thenApply(state -> new Done(done.index(), done.version(), state)))
-                .thenComposeAsync(done -> started(region, job.key(), done), region.workers())
+        LongFunction<GatewayMessage.Ask> message = requestId -> request.of(requestId, carried);
+        return (job.multiregion() == null ? region.commit(message) : rollOut(region, job.key(), message))
                 .thenCompose(done -> {
                     long evaluation = job.lineage().isParent() ? 0 : newEvaluation(done, job.key(), before.index());
                     ObjectNode outcome = outcome(region, job.key(), done, evaluation);
@@ -322,6 +323,15 @@ final class JobWrites {
                             .thenApply(warning ->
                                     new Written(Math.max(1, done.index()), outcome.put("Warnings", warning)));
                 });
+    }
+
+    /** The answer to a submission over several regions names no entry: the state must have all that is known here. */
+    private static CompletionStage<Done> rollOut(Region region, JobKey job, LongFunction<GatewayMessage.Ask> message) {
+        return region.commit(message)
+                .thenCompose(done -> region.feed()
+                        .reached(region.access().view().index())
+                        .thenApply(state -> new Done(done.index(), done.version(), state)))
+                .thenComposeAsync(done -> started(region, job, done), region.workers());
     }
 
     /**
@@ -398,7 +408,7 @@ final class JobWrites {
         Submitted submitted = submitted(call);
         Region region = submitted.region();
         RegionState state = region.feed().state();
-        JsonNode options = call.options();
+        JsonNode options = submitted.options();
         Job whole = preserved(submitted.job(), preservation(options), state);
         Job job = whole;
         region.checkUndeclared(view -> Admission.checkNamespace(view, whole));

@@ -140,17 +140,26 @@ record Region(
         }
     }
 
-    /** Sends a request; the stage fails with {@link RequestRefused} if it was not carried out. */
+    /** Sends a request; the stage fails with {@link RequestRefused} if it was not carried out. Ends on a worker. */
     CompletionStage<Done> ask(LongFunction<Ask> ask) {
-        return answer(ask)
-                .thenComposeAsync(
-                        answer -> {
-                            GatewayMessage.Accepted accepted = accepted(answer);
-                            return feed.reached(accepted.index())
-                                    .thenApplyAsync(
-                                            state -> new Done(accepted.index(), accepted.version(), state), workers);
-                        },
-                        workers);
+        return commit(ask).whenCompleteAsync((done, fault) -> {}, workers);
+    }
+
+    /** The same without a worker: the stage ends on the thread of the feed, so what follows must be quick. */
+    CompletionStage<Done> commit(LongFunction<Ask> ask) {
+        CompletableFuture<Done> done = new CompletableFuture<>();
+        access.ask(ask, answer -> {
+            long index = answer instanceof GatewayMessage.Accepted accepted ? accepted.index() : 0;
+            feed.whenReached(index, state -> {
+                try {
+                    done.complete(
+                            new Done(index, accepted(unrefused(answer, ask)).version(), state));
+                } catch (RuntimeException fault) {
+                    done.completeExceptionally(fault);
+                }
+            });
+        });
+        return done;
     }
 
     /** The state as soon as it has everything that was committed before this call. */
@@ -166,12 +175,14 @@ record Region(
     private CompletableFuture<Answer> answer(LongFunction<Ask> ask) {
         CompletableFuture<Answer> answered = new CompletableFuture<>();
         access.ask(ask, answered::complete);
-        return answered.thenApply(answer -> {
-            if (answer instanceof GatewayMessage.Refused refused) {
-                throw refused(refused.refusal(), Operation.of(ask.apply(refused.requestId())));
-            }
-            return answer;
-        });
+        return answered.thenApply(answer -> unrefused(answer, ask));
+    }
+
+    private Answer unrefused(Answer answer, LongFunction<Ask> ask) {
+        if (answer instanceof GatewayMessage.Refused refused) {
+            throw refused(refused.refusal(), Operation.of(ask.apply(refused.requestId())));
+        }
+        return answer;
     }
 
     /** The response to a refusal, with the ids that users know. */

@@ -14,7 +14,6 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -33,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the state of one region for its readers. The region hands over each view and goes on; everything else happens
- * on the executor of the feed, which runs one task at a time. Only {@link #state}, {@link #onView} and {@link #reached}
- * may be called from any thread.
+ * on the executor of the feed, which runs one task at a time. Only {@link #state}, {@link #onView}, {@link #reached}
+ * and {@link #whenReached} may be called from any thread.
  */
 final class RegionFeed {
     /** Views that may wait; beyond that, their journals are given up and every table counts as changed. */
@@ -49,11 +48,11 @@ final class RegionFeed {
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final List<Consumer<StateView>> followers = new ArrayList<>();
-    private final ArrayDeque<Awaited> awaited = new ArrayDeque<>();
+    private final Queue<Awaited> awaited = new ConcurrentLinkedQueue<>();
     private final AtomicLong writtenIndex = new AtomicLong();
     private volatile RegionState state;
 
-    private record Awaited(long index, CompletableFuture<RegionState> future) {}
+    private record Awaited(long index, Consumer<RegionState> action) {}
 
     /** {@code wallClock} in Unix milliseconds; {@code executor} runs one task at a time. */
     RegionFeed(RegionAccess access, Executor executor, LongSupplier wallClock, HeldReads heldReads) {
@@ -82,6 +81,10 @@ final class RegionFeed {
     void onView(StateView view) {
         waiting.add(view);
         waitingCount.incrementAndGet();
+        schedule();
+    }
+
+    private void schedule() {
         if (isScheduled.compareAndSet(false, true)) {
             executor.execute(this::drain);
         }
@@ -95,11 +98,18 @@ final class RegionFeed {
             return CompletableFuture.completedFuture(now);
         }
         CompletableFuture<RegionState> future = new CompletableFuture<>();
-        executor.execute(() -> {
-            awaited.add(new Awaited(index, future));
-            answerAwaited();
-        });
+        whenReached(index, future::complete);
         return future;
+    }
+
+    /**
+     * Passes that state to {@code action}, always on the executor; one task serves all that arrived meanwhile. The
+     * action must be quick, and must not throw.
+     */
+    void whenReached(long index, Consumer<RegionState> action) {
+        writtenIndex.accumulateAndGet(index, Math::max);
+        awaited.add(new Awaited(index, action));
+        schedule();
     }
 
     /** Passes each view to {@code follower} from now on. On the executor. */
@@ -119,8 +129,8 @@ final class RegionFeed {
             }
         } finally { // A follower that fails must not keep back the views behind this one.
             answerAwaited();
-            if (!waiting.isEmpty() && isScheduled.compareAndSet(false, true)) {
-                executor.execute(this::drain);
+            if (!waiting.isEmpty()) {
+                schedule();
             }
         }
     }
@@ -143,10 +153,10 @@ final class RegionFeed {
     private void answerAwaited() {
         RegionState now = state;
         for (Iterator<Awaited> each = awaited.iterator(); each.hasNext(); ) {
-            Awaited one = each.next();
-            if (one.index() <= now.view().index()) {
+            Awaited next = each.next();
+            if (next.index() <= now.view().index()) {
                 each.remove();
-                one.future().complete(now);
+                next.action().accept(now);
             }
         }
     }

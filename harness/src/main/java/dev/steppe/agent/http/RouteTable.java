@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,20 @@ final class RouteTable {
 
     private final List<Pattern> patterns;
 
-    private record Pattern(Route route, List<String> segments) {}
+    /** By the segment after the version, which is never a parameter. Look-up only, never iterated. */
+    private final Map<String, List<Pattern>> bySubject;
+
+    /** {@code slashed}: the position of the parameter that may have plain slashes; -1 = none. */
+    private record Pattern(Route route, List<String> segments, int slashed) {
+        static Pattern of(Route route) {
+            List<String> segments = List.of(route.path().substring(1).split("/"));
+            int slashed = -1;
+            for (int i = 0; i < segments.size(); i++) {
+                slashed = WITH_SLASHES.contains(segments.get(i)) ? i : slashed;
+            }
+            return new Pattern(route, segments, slashed);
+        }
+    }
 
     /**
      * The result of a search.
@@ -30,10 +44,12 @@ final class RouteTable {
     record Match(@Nullable Route route, Map<String, String> parameters, boolean isKnown) {}
 
     RouteTable(List<Route> routes) {
-        patterns = routes.stream()
-                .map(route ->
-                        new Pattern(route, List.of(route.path().substring(1).split("/"))))
-                .toList();
+        patterns = routes.stream().map(Pattern::of).toList();
+        bySubject = patterns.stream().collect(Collectors.groupingBy(pattern -> subjectOf(pattern.segments())));
+    }
+
+    private static String subjectOf(List<String> segments) {
+        return segments.size() < 2 ? "" : segments.get(1);
     }
 
     List<Route> routes() {
@@ -55,8 +71,8 @@ final class RouteTable {
         boolean isKnown = false;
         Match best = new Match(null, Map.of(), false);
         int bestLiterals = -1;
-        for (Pattern pattern : patterns) {
-            Map<String, String> parameters = match(pattern.segments(), segments, hasPlainSlashes);
+        for (Pattern pattern : bySubject.getOrDefault(subjectOf(segments), List.of())) {
+            Map<String, String> parameters = match(pattern, segments, hasPlainSlashes);
             if (parameters != null) {
                 isKnown = true;
                 int literals = pattern.segments().size() - parameters.size();
@@ -69,12 +85,9 @@ final class RouteTable {
         return best.isKnown() ? best : new Match(null, Map.of(), isKnown);
     }
 
-    private static @Nullable Map<String, String> match(
-            List<String> pattern, List<String> segments, boolean hasPlainSlashes) {
-        int slashed = -1;
-        for (int i = 0; i < pattern.size(); i++) {
-            slashed = WITH_SLASHES.contains(pattern.get(i)) ? i : slashed;
-        }
+    private static @Nullable Map<String, String> match(Pattern wanted, List<String> segments, boolean hasPlainSlashes) {
+        List<String> pattern = wanted.segments();
+        int slashed = wanted.slashed();
         int extra = segments.size() - pattern.size();
         if (extra < 0 || (extra > 0 && (slashed < 0 || !hasPlainSlashes))) {
             return null;
@@ -99,7 +112,7 @@ final class RouteTable {
     /** Whether {@code sent} is {@code path}, perhaps with escapes. Quick enough for an event loop. */
     static boolean spells(String sent, String path) {
         try {
-            return (sent.indexOf('%') < 0 ? sent : decoded(sent)).equals(path);
+            return decoded(sent).equals(path);
         } catch (RequestRefused malformed) {
             return false;
         }
@@ -108,7 +121,9 @@ final class RouteTable {
     /** Undoes the escapes of one segment; a plus sign stands for itself. */
     private static String decoded(String segment) {
         try {
-            return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
+            return segment.indexOf('%') < 0
+                    ? segment
+                    : URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw new RequestRefused(400, "the path has a malformed percent escape");
         }

@@ -5,6 +5,7 @@ import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobProblem;
+import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Lineage.Parameterized;
@@ -167,6 +168,23 @@ public final class JobDocumentReader {
                 pool.isEmpty() ? Job.DEFAULT_POOL : pool,
                 preferences,
                 lineage);
+    }
+
+    /**
+     * The job that {@link #read} makes of a short document that differs from that of {@code template} only in
+     * {@code ownFields}: its id, name and meta. Null if anything is wrong with these.
+     */
+    static @Nullable Job instance(Job template, Json.Obj ownFields) {
+        Problems problems = Problems.strict();
+        ObjectReader fields = new ObjectReader(ownFields, "", problems);
+        String id = fields.text("ID", "");
+        String name = fields.text("Name", "");
+        SortedMap<String, String> meta = fields.textMap("Meta");
+        if (id.isEmpty() || !fields.rest().isEmpty() || !problems.isEmpty()) {
+            return null;
+        }
+        Job job = template.instance(new JobKey(template.key().namespace(), id), name.isEmpty() ? id : name, meta);
+        return JobRules.hasValidOwnFields(job, JobRules.Bounds.WIDE) ? job : null;
     }
 
     private static Lineage lineage(ObjectReader job) {

@@ -30,6 +30,8 @@ public record JobRequest(
     /** Longest body: a job, and the file that it was made of. */
     public static final int BODY_MAX_BYTES = 4 << 20;
 
+    private static final String NO_JOB = "Job must be specified";
+
     /** A job was read from {@code region} in {@code version}, which is {@link Long#MAX_VALUE} if it is not named. */
     public record Origin(String region, long version) {}
 
@@ -42,33 +44,55 @@ public record JobRequest(
         }
     }
 
+    /** What the object {@code Job} of a body says. */
+    record JobPart(
+            JobReading reading, String region, @Nullable Origin origin) {}
+
     /** Reads a body; a {@code namespace} that is not empty replaces that of the job. */
     public static JobRequest read(byte[] body, String namespace) throws Malformed {
-        Json root;
+        Json.Obj outer = parse(body);
+        return of(outer, jobOf(outer, namespaceOf(outer, namespace)));
+    }
+
+    static Json.Obj parse(byte[] body) throws Malformed {
         try {
-            root = JsonText.parse(body, BODY_MAX_BYTES);
+            if (JsonText.parse(body, BODY_MAX_BYTES) instanceof Json.Obj outer) {
+                return outer;
+            }
         } catch (JsonText.Refused refusal) {
             throw new Malformed(sentence(refusal.problem()));
         }
-        if (!(root instanceof Json.Obj outer) || !(outer.member("Job") instanceof Json.Obj job)) {
-            throw new Malformed("Job must be specified");
+        throw new Malformed(NO_JOB);
+    }
+
+    /** The namespace that replaces that of the job; empty if none does. */
+    static String namespaceOf(Json.Obj outer, String ofQuery) {
+        return ofQuery.isEmpty() ? textOf(outer.member("Namespace")) : ofQuery;
+    }
+
+    static JobPart jobOf(Json.Obj outer, String namespace) throws Malformed {
+        if (!(outer.member("Job") instanceof Json.Obj job)) {
+            throw new Malformed(NO_JOB);
         }
         Map<String, Json> members = new TreeMap<>(job.members());
         String region = textOf(members.remove(job.written("Region")));
-        String wanted = namespace.isEmpty() ? textOf(outer.member("Namespace")) : namespace;
-        if (!wanted.isEmpty()) {
-            members.put(job.written("Namespace"), new Json.Text(wanted, job.place()));
+        if (!namespace.isEmpty()) {
+            members.put(job.written("Namespace"), new Json.Text(namespace, job.place()));
         }
-        JobReading reading = JobDocumentReader.read(new Json.Obj(members, job.place()));
+        return new JobPart(JobDocumentReader.read(new Json.Obj(members, job.place())), region, originOf(job, region));
+    }
+
+    /** The request of {@code job}, with the fields of {@code outer} beside it. */
+    static JobRequest of(Json.Obj outer, JobPart job) throws Malformed {
         String outerRegion = textOf(outer.member("Region"));
         boolean isChecked = outer.member("EnforceIndex") instanceof Json.Bool flag && flag.value();
         return new JobRequest(
-                reading,
-                outerRegion.isEmpty() ? region : outerRegion,
+                job.reading(),
+                outerRegion.isEmpty() ? job.region() : outerRegion,
                 isChecked ? indexOf(outer.member("JobModifyIndex")) : -1,
                 indexesOf(outer.member("CheckIndexes")),
                 JobSourceReader.read(outer.member("Submission")),
-                originOf(job, region));
+                job.origin());
     }
 
     private static @Nullable Origin originOf(Json.Obj job, String region) {
