@@ -4,6 +4,8 @@ import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.LogFiles;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,9 +14,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees the disk blocks of old output. A task appends to one file for ever, and the client makes a hole at its
- * beginning: no line is lost between a copy and a truncation, and no thread reads pipes. The more a task writes, the
- * sooner its files are looked at again. Owned by the client's thread; workers free the blocks.
+ * Frees the disk blocks of old output that is not rotated: that of tasks which an earlier release started, and of
+ * drivers that only append. It makes a hole at the beginning of the file, so no line is lost between a copy and a
+ * truncation. A rotated file never grows long enough for that. The more a task writes, the sooner its files are looked
+ * at again. Owned by the client's thread; workers free the blocks.
  */
 final class LogTrimmer {
     private static final System.Logger LOG = System.getLogger(LogTrimmer.class.getName());
@@ -78,13 +81,15 @@ final class LogTrimmer {
 
     private Seen trimmed(Path file, long maxBytes, Seen before, long nowMs) {
         try {
-            long lengthBytes = new TaskLog(file, maxBytes).endOffset();
+            long lengthBytes = Files.size(file);
             long oldBytes = (lengthBytes - maxBytes) / BLOCK_BYTES * BLOCK_BYTES;
             if (oldBytes - before.freedBytes < maxBytes / SPARE_PART) {
                 return new Seen(lengthBytes, before.freedBytes, nowMs);
             }
             parts.workers().execute(() -> free(file, before.freedBytes, oldBytes));
             return new Seen(lengthBytes, oldBytes, nowMs);
+        } catch (NoSuchFileException rotatedOrNotWritten) {
+            return before;
         } catch (IOException e) {
             LOG.log(Level.WARNING, file + " cannot be read", e);
             return before;

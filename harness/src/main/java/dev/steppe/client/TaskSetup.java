@@ -9,6 +9,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.artifact.ArtifactFault;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.LogLimits;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
@@ -37,7 +38,6 @@ final class TaskSetup {
     private static final int CORE_MHZ = 1_000; // as the engine counts cores of unknown speed
     private static final int FILE_MODE = 0644;
     private static final String SHARED = "alloc/";
-    private static final Path NOWHERE = Path.of("/dev/null");
 
     private final ClientParts parts;
     private final AssignedAllocation allocation;
@@ -226,10 +226,6 @@ final class TaskSetup {
     TaskLaunch launch(String runId, Map<String, String> variablesOfTemplates) throws DriverFault {
         TaskVariables variables = variables(true);
         variables.add(variablesOfTemplates);
-        TaskLaunch.Directories own = directories.of(task.name());
-        if (settings.logs().maxBytes() == 0) {
-            own = new TaskLaunch.Directories(own.task(), own.shared(), NOWHERE, NOWHERE);
-        }
         return new TaskLaunch(
                 runId,
                 allocation.id().toString(),
@@ -237,12 +233,23 @@ final class TaskSetup {
                 variables.replaced(settings.user()),
                 TaskOptions.of(variables.replaced(settings.config())),
                 variables.env(),
-                own,
+                directoriesWithLogs(),
                 ports(),
                 devices(),
                 mounts(variables),
                 limits(),
                 dns(variables));
+    }
+
+    private TaskLaunch.Directories directoriesWithLogs() {
+        TaskLaunch.Directories own = directories.of(task.name());
+        GroupSettings.Logs logs = settings.logs();
+        if (logs.maxBytes() == 0) {
+            Path nowhere = TaskLaunch.Directories.NOWHERE;
+            return new TaskLaunch.Directories(own.task(), own.shared(), nowhere, nowhere);
+        }
+        LogLimits limits = new LogLimits(logs.maxFiles(), logs.maxBytes() / logs.maxFiles());
+        return new TaskLaunch.Directories(own.task(), own.shared(), own.stdout(), own.stderr(), limits);
     }
 
     private TaskLaunch.Dns dns(TaskVariables variables) {

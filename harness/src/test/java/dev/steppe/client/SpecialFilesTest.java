@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.client.files.LogFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ final class SpecialFilesTest {
                 () -> files.open("pipe").close(),
                 () -> files.list("pipe"),
                 () -> files.stat("pipe/below"),
-                () -> new TaskLog(pipe, 1).read(0, 1))) {
+                () -> LogFiles.open(pipe).close())) {
             String message =
                     String.valueOf(assertThrows(IOException.class, read).getMessage());
             assertTrue(message.startsWith("pipe is a named pipe"), message);

@@ -2,10 +2,12 @@ package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.client.TaskLog;
 import java.io.IOException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * holds no thread and one piece at most.
  */
 final class FileStream implements Runnable {
+    private static final String LOGS = "alloc/logs/";
     private static final int NOT_FOUND = 404;
-    private static final int PIECE_MAX_BYTES = 32 << 10;
+    private static final int PIECE_MAX_BYTES = 64 << 10;
     private static final long FOLLOW_MS = 200;
     /** Pauses after which an empty object shows that the connection is alive. */
     private static final int PAUSES_MAX = 25;
@@ -27,8 +30,21 @@ final class FileStream implements Runnable {
         byte[] read(long offset, int maxCount) throws IOException;
     }
 
+    /**
+     * What is sent at once.
+     *
+     * @param fileEndOffset after its last byte, in the file {@code path}
+     * @param nextOffset where reading goes on
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Handed over, never compared.
+    private record Piece(String path, byte[] bytes, long fileEndOffset, long nextOffset) {}
+
+    private interface Reader {
+        Piece read(long offset, int maxCount) throws IOException;
+    }
+
     private final String path;
-    private final Source source;
+    private final Reader reader;
     private final boolean isFollowed;
     private final HttpServer.Exchange exchange;
     private final ScheduledExecutorService executor;
@@ -36,6 +52,7 @@ final class FileStream implements Runnable {
     private boolean isPlain;
     private long offset;
     private long endOffset = Long.MAX_VALUE;
+    private BooleanSupplier isComplete = () -> false;
     private int pauseCount;
     private volatile boolean isClosed;
 
@@ -47,13 +64,55 @@ final class FileStream implements Runnable {
             boolean isFollowed,
             HttpServer.Exchange exchange,
             ScheduledExecutorService executor) {
+        this(path, readerOf(path, source), startOffset, isFollowed, exchange, executor);
+    }
+
+    /** Sends the rotated files of a log, one after the other. A reader that falls behind skips what was deleted. */
+    FileStream(
+            TaskLog log,
+            long startOffset,
+            boolean isFollowed,
+            HttpServer.Exchange exchange,
+            ScheduledExecutorService executor) {
+        this(LOGS + log.file().getFileName(), readerOf(log), startOffset, isFollowed, exchange, executor);
+    }
+
+    private FileStream(
+            String path,
+            Reader reader,
+            long startOffset,
+            boolean isFollowed,
+            HttpServer.Exchange exchange,
+            ScheduledExecutorService executor) {
         this.path = path;
-        this.source = source;
+        this.reader = reader;
         this.offset = startOffset;
         this.isFollowed = isFollowed;
         this.exchange = exchange;
         this.executor = executor;
         exchange.onClosed(() -> isClosed = true);
+    }
+
+    private static Reader readerOf(String path, Source source) {
+        return (from, maxCount) -> {
+            byte[] bytes = source.read(from, maxCount);
+            return new Piece(path, bytes, from + bytes.length, from + bytes.length);
+        };
+    }
+
+    private static Reader readerOf(TaskLog log) {
+        return (from, maxCount) -> {
+            TaskLog.Chunk chunk = log.next(from, maxCount);
+            byte[] bytes = chunk.bytes();
+            return new Piece(
+                    LOGS + chunk.fileName(), bytes, chunk.fileOffset() + bytes.length, chunk.offset() + bytes.length);
+        };
+    }
+
+    /** Stops following at the end of the file once nothing is added to it any more. Before the first run. */
+    FileStream until(BooleanSupplier newIsComplete) {
+        isComplete = newIsComplete;
+        return this;
     }
 
     /** Whether the bytes are sent as they are, without JSON around them. Before the first run. */
@@ -74,7 +133,9 @@ final class FileStream implements Runnable {
             return;
         }
         try {
-            send(source.read(offset, (int) Math.max(0, Math.min(PIECE_MAX_BYTES, endOffset - offset))));
+            boolean mayGrow =
+                    isFollowed && !isComplete.getAsBoolean(); // Before the read, or the last bytes are missed.
+            send(reader.read(offset, (int) Math.max(0, Math.min(PIECE_MAX_BYTES, endOffset - offset))), mayGrow);
         } catch (IOException e) {
             if (stream == null) {
                 exchange.answer(Answers.text(NOT_FOUND, FileRoutes.unreadable(path, e)));
@@ -86,14 +147,14 @@ final class FileStream implements Runnable {
         }
     }
 
-    private void send(byte[] piece) {
+    private void send(Piece piece, boolean mayGrow) {
         if (stream == null) {
             stream = exchange.stream(isPlain ? "application/octet-stream" : "application/json");
         }
-        if (piece.length > 0) {
-            offset += piece.length;
-            stream.send(isPlain ? Content.of(piece) : frame(piece)).thenRunAsync(this, executor);
-        } else if (isFollowed) {
+        offset = piece.nextOffset;
+        if (piece.bytes.length > 0) {
+            stream.send(isPlain ? Content.of(piece.bytes) : frame(piece)).thenRunAsync(this, executor);
+        } else if (mayGrow) {
             pauseCount++;
             if (pauseCount % PAUSES_MAX == 0 && !isPlain) {
                 stream.write(Content.of("{}"));
@@ -104,11 +165,11 @@ final class FileStream implements Runnable {
         }
     }
 
-    private Content frame(byte[] piece) {
+    private static Content frame(Piece piece) {
         ObjectNode frame = JsonNodeFactory.instance.objectNode();
-        frame.put("Data", piece);
-        frame.put("File", path);
-        frame.put("Offset", offset);
+        frame.put("Data", piece.bytes);
+        frame.put("File", piece.path);
+        frame.put("Offset", piece.fileEndOffset);
         return Content.of(frame.toString());
     }
 }

@@ -138,21 +138,27 @@ final class TaskRoutes {
                                 return;
                             }
                             try {
-                                executor.execute(new FileStream(
-                                                "alloc/logs/" + log.file().getFileName(),
-                                                log::read,
-                                                Math.max(
-                                                        log.startOffset(),
-                                                        isFromEnd ? log.endOffset() - offset : offset),
-                                                isFollowed,
-                                                exchange,
-                                                executor)
-                                        .plain(isPlain));
+                                long startOffset = isFromEnd
+                                        ? Math.max(0, log.endOffset() - offset)
+                                        : log.startOffset() + Math.min(offset, log.endOffset());
+                                executor.execute(new FileStream(log, startOffset, isFollowed, exchange, executor)
+                                        .plain(isPlain)
+                                        .until(() -> hasEnded(call, target)));
                             } catch (IOException e) {
                                 exchange.answer(Answers.text(ERROR, sentence(e)));
                             }
                         },
                         executor);
+    }
+
+    /** The servers' state decides only for an allocation that its client has not reported yet, or has forgotten. */
+    private static boolean hasEnded(Call call, Target target) {
+        AllocationUpdate latest = target.client().latest(target.id());
+        if (latest != null) {
+            return latest.status().isTerminal();
+        }
+        Allocation row = call.region().access().view().allocation(target.id());
+        return row == null || row.isTerminal();
     }
 
     static String sentence(Throwable fault) {

@@ -116,8 +116,14 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      * What is kept of a task's output.
      *
      * @param maxBytes of the standard output, and as much of the standard error; 0 = nothing is written
+     * @param maxFiles over how many files of the same size each output is spread
      */
-    public record Logs(long maxBytes) {}
+    public record Logs(long maxBytes, int maxFiles) {
+        /** In one file. */
+        public Logs(long maxBytes) {
+            this(maxBytes, 1);
+        }
+    }
 
     /**
      * A file or archive that is downloaded before the task starts.

@@ -166,9 +166,9 @@ public final class GroupSettingsReader {
 
     private GroupSettings.Task task(ObjectReader task, Restart restart, Dns dns) {
         ObjectReader logs = task.part("LogConfig");
-        long logMaxBytes = logs.flag("Disabled", false)
-                ? 0
-                : MIB * logLimit(logs, "MaxFiles", LOG_FILES) * logLimit(logs, "MaxFileSizeMB", LOG_FILE_MB);
+        boolean isDisabled = logs.flag("Disabled", false);
+        int maxFiles = isDisabled ? 1 : logLimit(logs, "MaxFiles", LOG_FILES);
+        long logMaxBytes = isDisabled ? 0 : MIB * maxFiles * logLimit(logs, "MaxFileSizeMB", LOG_FILE_MB);
         Json config = task.take("Config");
         return new GroupSettings.Task(
                 config instanceof Json.Obj object ? values(object) : Map.of(),
@@ -176,7 +176,7 @@ public final class GroupSettingsReader {
                 task.text("KillSignal", ""),
                 task.timeMs("ShutdownDelay", 0),
                 restart,
-                new Logs(logMaxBytes),
+                new Logs(logMaxBytes, maxFiles),
                 blocks(task, "Artifacts").stream()
                         .map(GroupSettingsReader::artifact)
                         .toList(),

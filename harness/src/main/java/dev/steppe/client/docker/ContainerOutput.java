@@ -1,17 +1,14 @@
 package dev.steppe.client.docker;
 
-import dev.steppe.client.files.EscapingPathException;
-import dev.steppe.client.files.LogFiles;
+import dev.steppe.client.driver.LogLimits;
+import dev.steppe.client.driver.TaskLaunch.Directories;
+import dev.steppe.client.files.LogRotator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.DateTimeException;
@@ -20,20 +17,18 @@ import java.util.Arrays;
 
 /**
  * Copies what a container writes into the files of its task. A small file says how far it came, so that the next client
- * goes on there and neither loses nor repeats a line: it cuts off what was written after the latest position, and asks
- * the engine for everything since the second before, because the two outputs may be a little out of order. Owned by the
- * reader's thread.
+ * goes on there and neither loses nor repeats a line: it requests everything since the second before, because the two
+ * outputs may be a little out of order, and skips what the files have already. Written by the reader's thread, closed
+ * by any.
  */
-final class ContainerOutput implements ResponseDecoder.Body {
+final class ContainerOutput implements ResponseDecoder.Body, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerOutput.class.getName());
     private static final int POSITION_BYTES = 5 * Long.BYTES;
 
-    private final Path stdout;
-    private final Path stderr;
+    private final Copy stdout;
+    private final Copy stderr;
     private final Path positionFile;
     private final OutputFrames frames = new OutputFrames(this::take);
-    private final ByteArrayOutputStream newOutput = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream newErrors = new ByteArrayOutputStream();
     private Position position;
     private long skipCount;
 
@@ -44,22 +39,17 @@ final class ContainerOutput implements ResponseDecoder.Body {
      * @param count how many frames of this second were copied
      * @param countBefore how many frames of the second before were copied
      */
-    private record Position(long second, long count, long countBefore, long stdoutBytes, long stderrBytes) {
+    private record Position(long second, long count, long countBefore) {
         /** The position after one more frame, of {@code time}. */
-        Position after(long time, boolean isError, int lengthBytes) {
+        Position after(long time) {
             long later = Math.max(second, time);
             long ofLater = later == second ? count : 0;
             long ofBefore = later == second ? countBefore : later == second + 1 ? count : 0;
-            return new Position(
-                    later,
-                    ofLater + (time == later ? 1 : 0),
-                    ofBefore + (time == later - 1 ? 1 : 0),
-                    stdoutBytes + (isError ? 0 : lengthBytes),
-                    stderrBytes + (isError ? lengthBytes : 0));
+            return new Position(later, ofLater + (time == later ? 1 : 0), ofBefore + (time == later - 1 ? 1 : 0));
         }
     }
 
-    private ContainerOutput(Path stdout, Path stderr, Path positionFile, Position position) {
+    private ContainerOutput(Copy stdout, Copy stderr, Path positionFile, Position position) {
         this.stdout = stdout;
         this.stderr = stderr;
         this.positionFile = positionFile;
@@ -68,18 +58,19 @@ final class ContainerOutput implements ResponseDecoder.Body {
     }
 
     /** Goes on where an earlier client was; {@code positionFile} is created if there was none. */
-    static ContainerOutput resume(Path stdout, Path stderr, Path positionFile) throws IOException {
-        if (Files.exists(positionFile) && Files.size(positionFile) == POSITION_BYTES) {
-            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(positionFile));
-            Position position =
-                    new Position(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
-            cut(stdout, position.stdoutBytes);
-            cut(stderr, position.stderrBytes);
-            return new ContainerOutput(stdout, stderr, positionFile, position);
+    static ContainerOutput resume(Path stdout, Path stderr, LogLimits limits, Path positionFile) throws IOException {
+        boolean isKnown = Files.exists(positionFile) && Files.size(positionFile) == POSITION_BYTES;
+        ByteBuffer stored = ByteBuffer.wrap(isKnown ? Files.readAllBytes(positionFile) : new byte[POSITION_BYTES]);
+        Position position = new Position(stored.getLong(), stored.getLong(), stored.getLong());
+        ContainerOutput output =
+                new ContainerOutput(new Copy(stdout, limits), new Copy(stderr, limits), positionFile, position);
+        if (isKnown) {
+            output.stdout.resumeAt(stored.getLong());
+            output.stderr.resumeAt(stored.getLong());
+        } else {
+            output.store();
         }
-        Position start = new Position(0, 0, 0, length(stdout), length(stderr));
-        ContainerOutput output = new ContainerOutput(stdout, stderr, positionFile, start);
-        output.store();
+        output.close(); // The first frame opens the files again; the engine may never send one.
         return output;
     }
 
@@ -88,24 +79,12 @@ final class ContainerOutput implements ResponseDecoder.Body {
         return Math.max(0, position.second - 1);
     }
 
-    private static long length(Path file) throws IOException {
-        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.size(file) : 0;
-    }
-
-    private static void cut(Path file, long lengthBytes) throws IOException {
-        if (length(file) > lengthBytes) {
-            try (SeekableByteChannel channel = LogFiles.open(file, StandardOpenOption.WRITE)) {
-                channel.truncate(lengthBytes);
-            }
-        }
-    }
-
     @Override
-    public void accept(ByteBuffer bytes) throws IOException {
+    public synchronized void accept(ByteBuffer bytes) throws IOException {
         frames.accept(bytes);
-        if (newOutput.size() + newErrors.size() > 0) {
-            append(stdout, newOutput);
-            append(stderr, newErrors);
+        if (stdout.pending.size() + stderr.pending.size() > 0) {
+            stdout.flush();
+            stderr.flush();
             store();
         }
     }
@@ -123,34 +102,87 @@ final class ContainerOutput implements ResponseDecoder.Body {
         } catch (DateTimeException e) {
             throw new IOException("the engine sends output with the time " + time, e);
         }
-        (isError ? newErrors : newOutput).writeBytes(text);
-        position = position.after(second, isError, text.length);
-    }
-
-    private static void append(Path file, ByteArrayOutputStream bytes) throws IOException {
-        if (bytes.size() > 0) {
-            try (OutputStream out = Channels.newOutputStream(LogFiles.open(
-                    file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND))) {
-                bytes.writeTo(out);
-            } catch (EscapingPathException e) {
-                LOG.log(Level.DEBUG, "output is dropped: its container has replaced {0} by a link", file);
-            }
-            bytes.reset();
-        }
+        (isError ? stderr : stdout).pending.writeBytes(text);
+        position = position.after(second);
     }
 
     /** One write of a few bytes, which a kill cannot divide. */
-    private void store() throws IOException {
+    private void store() {
         ByteBuffer bytes = ByteBuffer.allocate(POSITION_BYTES)
                 .putLong(position.second)
                 .putLong(position.count)
                 .putLong(position.countBefore)
-                .putLong(position.stdoutBytes)
-                .putLong(position.stderrBytes)
+                .putLong(stdout.offset())
+                .putLong(stderr.offset())
                 .flip();
         try (FileChannel channel =
                 FileChannel.open(positionFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             channel.write(bytes, 0);
+        } catch (IOException e) {
+            LOG.log(
+                    Level.DEBUG,
+                    "a restarted client may repeat output, since " + positionFile + " cannot be written",
+                    e);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        stdout.close();
+        stderr.close();
+    }
+
+    /** One of the two outputs. What cannot be written, as on a full disk, is dropped. */
+    private static final class Copy {
+        private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+        private final Path file;
+        private final LogRotator rotator;
+        private long skipBytes;
+        private boolean isDropping;
+
+        Copy(Path file, LogLimits limits) {
+            this.file = file;
+            rotator = new LogRotator(file, limits.maxFiles(), limits.maxFileBytes());
+            write(ByteBuffer.allocate(0));
+        }
+
+        /** How far the frames so far reach in the files. */
+        long offset() {
+            return rotator.endOffset() - skipBytes;
+        }
+
+        /** The next frames belong at {@code offset}; the files may have some of them already. */
+        void resumeAt(long offset) {
+            skipBytes = Math.max(0, rotator.endOffset() - offset);
+        }
+
+        void flush() {
+            int skipCount = (int) Math.min(skipBytes, pending.size());
+            skipBytes -= skipCount;
+            if (pending.size() > skipCount) {
+                write(ByteBuffer.wrap(pending.toByteArray()).position(skipCount));
+            }
+            pending.reset();
+        }
+
+        private void write(ByteBuffer bytes) {
+            try {
+                if (!file.equals(Directories.NOWHERE)) {
+                    rotator.write(bytes);
+                }
+                isDropping = false;
+            } catch (IOException e) {
+                LOG.log(isDropping ? Level.DEBUG : Level.WARNING, "output for {0} is dropped: {1}", file, e);
+                isDropping = true;
+            }
+        }
+
+        void close() {
+            try {
+                rotator.close();
+            } catch (IOException e) {
+                LOG.log(Level.WARNING, file + " could not be closed", e);
+            }
         }
     }
 }

@@ -3,13 +3,16 @@ package dev.steppe.client.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.client.docker.EngineClient.Refused;
 import dev.steppe.client.docker.EngineClient.Request;
+import dev.steppe.client.driver.LogLimits;
 import dev.steppe.client.driver.TaskExit;
+import dev.steppe.client.driver.TaskLaunch;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -23,6 +26,8 @@ final class ContainerWatch implements AutoCloseable {
     static final String RUN = "steppe.run";
     static final String STDOUT = "steppe.stdout";
     static final String STDERR = "steppe.stderr";
+    private static final String MAX_FILES = "steppe.max_files";
+    private static final String MAX_FILE_BYTES = "steppe.max_file_bytes";
 
     private static final System.Logger LOG = System.getLogger(ContainerWatch.class.getName());
     private static final long ANSWER_MAX_MS = 60_000;
@@ -43,13 +48,27 @@ final class ContainerWatch implements AutoCloseable {
     }
 
     /** Where the output of a container goes. */
-    private record Target(Path stdout, Path stderr, Path position) {}
+    private record Target(Path stdout, Path stderr, LogLimits limits, Path position) {}
+
+    /** The labels by which a container is followed, also by a later client. */
+    static Map<String, String> labels(TaskLaunch launch) {
+        TaskLaunch.Directories files = launch.directories();
+        return Map.of(
+                RUN, launch.runId(),
+                STDOUT, files.stdout().toString(),
+                STDERR, files.stderr().toString(),
+                MAX_FILES, Integer.toString(files.logLimits().maxFiles()),
+                MAX_FILE_BYTES, Long.toString(files.logLimits().maxFileBytes()));
+    }
 
     /** The container as a task, followed from now on. It was started, and may have ended. */
     ContainerTask follow(String id, JsonNode labels) {
         Target target = new Target(
                 Path.of(labels.path(STDOUT).asText()),
                 Path.of(labels.path(STDERR).asText()),
+                new LogLimits(
+                        labels.path(MAX_FILES).asInt(LogLimits.NONE.maxFiles()),
+                        labels.path(MAX_FILE_BYTES).asLong(LogLimits.NONE.maxFileBytes())),
                 directory.resolve(labels.path(RUN).asText() + ".output"));
         CompletableFuture<TaskExit> fresh = new CompletableFuture<>();
         CompletableFuture<TaskExit> known = exits.putIfAbsent(id, fresh);
@@ -62,10 +81,12 @@ final class ContainerWatch implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // What follows ends in the task's exit, whatever happens.
     private void ask(String id, Target target, CompletableFuture<TaskExit> exit) {
         try {
-            ContainerOutput output = ContainerOutput.resume(target.stdout, target.stderr, target.position);
+            ContainerOutput output =
+                    ContainerOutput.resume(target.stdout, target.stderr, target.limits, target.position);
             String query = "/logs?follow=true&stdout=true&stderr=true&timestamps=true&since=" + output.since();
             CompletableFuture<Integer> copied =
                     reader.read(engine.open(Request.get("/containers/" + id + query)), output);
+            copied.whenComplete((status, fault) -> output.close());
             // Podman 4 uses a whole processor while it waits for any other condition.
             SocketChannel waiting = engine.open(Request.post("/containers/" + id + "/wait?condition=next-exit", null));
             reader.read(waiting, answer -> answer.position(answer.limit()))

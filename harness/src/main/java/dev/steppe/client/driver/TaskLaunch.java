@@ -79,10 +79,20 @@ public record TaskLaunch(
      *
      * @param task its working directory; contains {@code local}, {@code secrets} and {@code tmp}
      * @param shared the directory of all tasks of the allocation
-     * @param stdout what it writes is appended here
-     * @param stderr what it writes to the standard error is appended here
+     * @param stdout the first file for what it writes; {@link #NOWHERE} if its job keeps no logs
+     * @param stderr the first file for what it writes to the standard error
+     * @param logLimits by which a driver rotates these files. If it only appends to the first, the client frees the
+     *     beginning of that.
      */
-    public record Directories(Path task, Path shared, Path stdout, Path stderr) {
+    public record Directories(Path task, Path shared, Path stdout, Path stderr, LogLimits logLimits) {
+        /** Where the output of a task without logs goes. */
+        public static final Path NOWHERE = Path.of("/dev/null");
+
+        /** With logs that are not rotated. */
+        public Directories(Path task, Path shared, Path stdout, Path stderr) {
+            this(task, shared, stdout, stderr, LogLimits.NONE);
+        }
+
         /** Files that the task itself wants to keep. */
         public Path local() {
             return task.resolve("local");

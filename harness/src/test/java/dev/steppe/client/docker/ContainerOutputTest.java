@@ -3,13 +3,13 @@ package dev.steppe.client.docker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.steppe.client.driver.LogLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ final class ContainerOutputTest {
     }
 
     private ContainerOutput resumed(Path own) throws IOException {
-        return ContainerOutput.resume(own.resolve("out"), own.resolve("err"), own.resolve("position"));
+        return ContainerOutput.resume(own.resolve("out"), own.resolve("err"), LogLimits.NONE, own.resolve("position"));
     }
 
     @Test
@@ -61,6 +61,18 @@ final class ContainerOutputTest {
     }
 
     @Test
+    void rotatesAtTheEndsOfLines() throws IOException {
+        Path logs = Files.createDirectory(directory.resolve("logs"));
+        try (ContainerOutput output = ContainerOutput.resume(
+                logs.resolve("t.stdout.0"), logs.resolve("t.stderr.0"), new LogLimits(2, 10), logs.resolve("at"))) {
+            output.accept(ByteBuffer.wrap(frames(0)));
+        }
+        assertEquals(false, Files.exists(logs.resolve("t.stdout.0")));
+        assertEquals("three\n", Files.readString(logs.resolve("t.stdout.1")));
+        assertEquals("four\n", Files.readString(logs.resolve("t.stdout.2")));
+    }
+
+    @Test
     void aCopyGoesOnWhereItWasCutOff() throws IOException {
         int lengthBytes = frames(0).length;
         for (int cut = 0; cut <= lengthBytes; cut++) {
@@ -68,13 +80,15 @@ final class ContainerOutputTest {
             Files.writeString(own.resolve("out"), "earlier run\n");
             resumed(own).accept(ByteBuffer.wrap(frames(0), 0, cut));
             // The client died between the text and the position.
-            Files.writeString(own.resolve("out"), "torn", StandardOpenOption.APPEND);
+            String whole = "earlier run\none\ntwo\nthree\nfour\n";
+            int copiedCount = (int) Files.size(own.resolve("out"));
+            Files.writeString(own.resolve("out"), whole.substring(0, Math.min(whole.length(), copiedCount + 6)));
             ContainerOutput later = resumed(own);
             byte[] rest = frames(later.since());
             for (byte one : rest) {
                 later.accept(ByteBuffer.wrap(new byte[] {one}));
             }
-            assertEquals("earlier run\none\ntwo\nthree\nfour\n", Files.readString(own.resolve("out")), "cut at " + cut);
+            assertEquals(whole, Files.readString(own.resolve("out")), "cut at " + cut);
             assertEquals("bad\nlate\n", Files.readString(own.resolve("err")), "cut at " + cut);
         }
     }
