@@ -4,39 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RemoteCommandSession;
 import dev.steppe.base.OperatingFault;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code steppe alloc exec}: ends with the exit code of the command. */
 @Command(
         name = "exec",
         description = "Runs a command beside a task, and ends with its exit code. Options stand before ALLOCATION.")
-final class AllocExecCommand extends RemoteCommand {
-    @Option(
-            names = "-i",
-            arity = "0..1",
-            fallbackValue = "true",
-            paramLabel = "true|false",
-            description = "Pass standard input on. Default: true.")
-    private boolean isInteractive = true;
-
-    @Option(
-            names = "-t",
-            arity = "0..1",
-            fallbackValue = "true",
-            paramLabel = "true|false",
-            description = "Run the command in a terminal. Default: if this command runs in one.")
-    private @Nullable Boolean hasTerminal;
-
+final class AllocExecCommand extends InteractiveCommand {
     @Mixin
     private TaskChoice task = new TaskChoice();
 
@@ -51,41 +30,7 @@ final class AllocExecCommand extends RemoteCommand {
     @Override
     int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         JsonNode row = task.allocation(agent, allocation);
-        boolean isLocal =
-                !output().isJson() && isInteractive && !Boolean.FALSE.equals(hasTerminal) && Terminal.isPresent();
-        boolean isTerminal = hasTerminal == null ? isLocal : hasTerminal;
-        RemoteCommandSession.Command command = new RemoteCommandSession.Command(
-                row.path("ID").asText(), task.of(row), words, isTerminal ? isLocal ? Terminal.size() : "" : null);
-        InputStream in = isInteractive ? System.in : null;
-        if (output().isJson()) {
-            return collect(agent, command, in);
-        }
-        Terminal raw = isTerminal && isLocal ? Terminal.raw() : null;
-        try {
-            return RemoteCommandSession.run(agent, command, in, output().bytes(), output().errorBytes(), resize -> {
-                if (raw != null) {
-                    ProcessSignals.on(List.of("WINCH"), () -> resize.accept(Terminal.size()));
-                }
-            });
-        } finally {
-            if (raw != null) {
-                raw.close();
-            }
-        }
-    }
-
-    private int collect(AgentClient agent, RemoteCommandSession.Command command, @Nullable InputStream in)
-            throws OperatingFault, InterruptedException {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int exitCode = RemoteCommandSession.run(agent, command, in, out, err);
-        print(
-                root -> root.put("allocationId", command.allocationId())
-                        .put("task", command.task())
-                        .put("exitCode", exitCode)
-                        .put("stdout", out.toString(StandardCharsets.UTF_8))
-                        .put("stderr", err.toString(StandardCharsets.UTF_8)),
-                unused -> {});
-        return exitCode;
+        String id = row.path("ID").asText();
+        return run(agent, id, task.of(row), RemoteCommandSession.execRoute(id, words));
     }
 }

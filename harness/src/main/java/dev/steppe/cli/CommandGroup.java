@@ -31,6 +31,7 @@ abstract class CommandGroup implements Runnable {
                 JobStopCommand.class,
                 JobRevertCommand.class,
                 JobScaleCommand.class,
+                JobActionCommand.class,
                 JobPromoteCommand.class
             })
     static final class Jobs extends CommandGroup {}
@@ -43,9 +44,17 @@ abstract class CommandGroup implements Runnable {
                 NodeStatusCommand.class,
                 NodeDrainCommand.class,
                 NodeEligibilityCommand.class,
+                NodeMetadata.class,
                 NodePools.class
             })
     static final class Nodes extends CommandGroup {}
+
+    /** {@code steppe node meta} */
+    @Command(
+            name = "meta",
+            description = "Shows and changes the metadata of a node.",
+            subcommands = {NodeMetaCommands.Read.class, NodeMetaCommands.Apply.class})
+    static final class NodeMetadata extends CommandGroup {}
 
     /** {@code steppe node pool} */
     @Command(

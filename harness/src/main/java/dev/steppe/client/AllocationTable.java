@@ -357,6 +357,10 @@ final class AllocationTable {
         return running;
     }
 
+    AssignedAllocation assigned(AllocationId id) throws OperatingFault {
+        return known(id).allocation();
+    }
+
     List<CheckResult> checks(AllocationId id) throws OperatingFault {
         return known(id).checks();
     }

@@ -5,11 +5,13 @@ import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.model.node.Node;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What all allocations of a client share.
  *
+ * @param nodes supplies the node as it is now
  * @param machine for threads, files, sockets and processes
  * @param checkers for health checks, which may block as well and must not wait for downloads
  * @param volumes that tasks may mount
@@ -18,12 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 record ClientParts(
         ClientConfig config,
-        Node node,
+        Supplier<Node> nodes,
         ClientMachine machine,
         Executor checkers,
         NodeVolumes volumes,
         ClientListener servers,
         long epochOffsetMs) {
+    /** This machine as a node, with the metadata that it has now. */
+    Node node() {
+        return nodes.get();
+    }
+
     /** The thread that owns the state. */
     EventLoop loop() {
         return machine.loop();

@@ -9,6 +9,7 @@ import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskStats;
 import dev.steppe.client.fingerprint.MachineCounters;
+import dev.steppe.client.fingerprint.MissingAddressException;
 import dev.steppe.client.fingerprint.NodeFingerprint;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
@@ -42,6 +43,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final ClientConfig config;
     private final Node declared;
     private final NodeVolumes volumes;
+    private final NodeMetaStore meta;
     private final ClientMachine machine;
     private final EventLoop loop;
     private final UsageMeter usage;
@@ -61,6 +63,7 @@ public final class ClientRuntime implements AutoCloseable {
         this.declared = withVersion(declared);
         this.machine = machine;
         volumes = new NodeVolumes(config, declared.equipment().volumes());
+        meta = new NodeMetaStore(machine, config.directory(), declared.meta());
         announcement = new Announcement(fingerprint(), 0);
         loop = machine.loop();
         usage = new UsageMeter(
@@ -68,7 +71,7 @@ public final class ClientRuntime implements AutoCloseable {
                 config.directory());
         parts = new ClientParts(
                 config,
-                announcement.node,
+                this::node,
                 machine,
                 machine.newPool("steppe-check"),
                 volumes,
@@ -99,6 +102,8 @@ public final class ClientRuntime implements AutoCloseable {
         }
         try {
             return open(config, declared, listener, LocalMachine.open(config));
+        } catch (MissingAddressException e) {
+            throw new OperatingFault(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new OperatingFault("the client's directory " + config.directory() + " cannot be used: " + e, e);
         }
@@ -140,7 +145,7 @@ public final class ClientRuntime implements AutoCloseable {
     /** A driver that is missing once may only be busy; it is gone when two looks in a row do not find it. */
     private void onLook(Node look) {
         Announcement before = announcement;
-        Node found = volumes.publishedBy(look); // They may have changed since the look.
+        Node found = published(look); // They may have changed since the look.
         Node now = lasting(found);
         boolean hasAll = found.equipment()
                 .drivers()
@@ -175,7 +180,7 @@ public final class ClientRuntime implements AutoCloseable {
 
     /** This machine as a node, now: drivers may have come or gone, and the disk may be fuller. Blocks. */
     public Node fingerprint() throws IOException {
-        return volumes.publishedBy(machine.onHost(
+        return published(machine.onHost(
                 () -> NodeFingerprint.ofThisMachine()
                         .with(config.settings().machine())
                         .describe(declared, config.reserved(), drivers(), config.directory()),
@@ -263,8 +268,17 @@ public final class ClientRuntime implements AutoCloseable {
                 }));
     }
 
+    /** An allocation as it was last assigned; fails if it is not known. */
+    public CompletionStage<AssignedAllocation> assigned(AllocationId id) {
+        return call(() -> allocations.assigned(id));
+    }
+
     /** Runs a command beside a task; see {@link RunningTask#exec}. */
     public CompletionStage<ExecSession> exec(AllocationId id, String task, ExecCommand command, ExecOutput output) {
+        if (config.settings().isRemoteExecDisabled()) {
+            return CompletableFuture.failedFuture(
+                    new OperatingFault("this node runs no commands beside tasks: it has client.disable_remote_exec"));
+        }
         return call(() -> allocations.running(id, task))
                 .thenCompose(
                         running -> work(() -> running.values().iterator().next().exec(command, output)));
@@ -342,9 +356,34 @@ public final class ClientRuntime implements AutoCloseable {
                 .thenRun(() -> loop.execute(this::announce));
     }
 
+    /** The metadata of the node. */
+    public NodeMeta meta() {
+        return meta.current();
+    }
+
+    /**
+     * Changes the metadata of the node, also for later clients, and tells the servers. Running tasks keep their
+     * environment.
+     *
+     * @param changes null removes a key
+     * @return fails with an {@link OperatingFault} as its cause if a change is invalid; then none is applied
+     */
+    public CompletionStage<NodeMeta> applyMeta(Map<String, @Nullable String> changes) {
+        return work(() -> meta.apply(node(), changes))
+                .thenCompose(changed -> call(() -> {
+                    announce();
+                    return changed;
+                }));
+    }
+
+    /** {@code node} with what operators have changed while the client ran. */
+    private Node published(Node node) {
+        return meta.publishedBy(volumes.publishedBy(node));
+    }
+
     private void announce() {
         Announcement before = announcement;
-        Node now = volumes.publishedBy(before.node);
+        Node now = published(before.node);
         if (!now.equals(before.node)) {
             announcement = new Announcement(now, before.changeCount + 1);
         }

@@ -8,9 +8,11 @@ import java.util.Set;
  *
  * @param machine what is stated about the machine in place of what would be detected
  * @param disabledDrivers drivers that the node does not offer
+ * @param isRemoteExecDisabled whether {@code alloc exec} and job actions are refused
  * @param killTimeoutMaxMs the limit of each task's {@code kill_timeout}
  */
-public record ClientSettings(MachineConfig machine, Set<String> disabledDrivers, long killTimeoutMaxMs) {
+public record ClientSettings(
+        MachineConfig machine, Set<String> disabledDrivers, boolean isRemoteExecDisabled, long killTimeoutMaxMs) {
     /** Those of an empty block. */
     public static final ClientSettings DEFAULT = builder().build();
 
@@ -28,6 +30,7 @@ public record ClientSettings(MachineConfig machine, Set<String> disabledDrivers,
     public static final class Builder {
         private MachineConfig machine = MachineConfig.DETECTED;
         private Set<String> disabledDrivers = Set.of();
+        private boolean isRemoteExecDisabled;
         private long killTimeoutMaxMs = Long.MAX_VALUE;
 
         private Builder() {}
@@ -42,13 +45,18 @@ public record ClientSettings(MachineConfig machine, Set<String> disabledDrivers,
             return this;
         }
 
+        public Builder remoteExecDisabled(boolean value) {
+            isRemoteExecDisabled = value;
+            return this;
+        }
+
         public Builder killTimeoutMaxMs(long value) {
             killTimeoutMaxMs = value;
             return this;
         }
 
         public ClientSettings build() {
-            return new ClientSettings(machine, disabledDrivers, killTimeoutMaxMs);
+            return new ClientSettings(machine, disabledDrivers, isRemoteExecDisabled, killTimeoutMaxMs);
         }
     }
 }

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 
 /** The drivers of a client, found by {@link ServiceLoader}. Any thread. */
 final class DriverSet implements AutoCloseable {
@@ -74,23 +73,6 @@ final class DriverSet implements AutoCloseable {
             }
         });
         return statuses;
-    }
-
-    /** Kills and removes runs that no allocation needs: nobody else would ever do it. */
-    void removeOthers(Predicate<String> isNeeded) {
-        for (TaskDriver driver : drivers.values()) {
-            try {
-                for (Map.Entry<String, String> run : driver.handles().entrySet()) {
-                    if (!isNeeded.test(run.getKey())) {
-                        LOG.log(Level.INFO, "{0} is removed, since no allocation needs it", run.getKey());
-                        end(driver.attach(run.getValue()));
-                    }
-                }
-            } catch (DriverFault e) {
-                Level level = driver.status().detected() ? Level.WARNING : Level.DEBUG;
-                LOG.log(level, "tasks without an allocation may still run in the driver " + driver.name(), e);
-            }
-        }
     }
 
     /** Kills a task, waits until it has ended, and lets its driver forget it. */

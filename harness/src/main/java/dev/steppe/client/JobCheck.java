@@ -4,6 +4,7 @@ import dev.steppe.agent.json.GroupSettings;
 import dev.steppe.agent.json.GroupSettingsReader;
 import dev.steppe.agent.json.JobFinding;
 import dev.steppe.agent.json.JobFinding.Severity;
+import dev.steppe.agent.json.TaskAction;
 import dev.steppe.client.driver.DriverValidator;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
@@ -13,7 +14,6 @@ import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.job.policy.Update;
-import dev.steppe.model.node.NodeNetwork;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -64,11 +64,13 @@ public final class JobCheck {
             check.conditions(group.constraints(), group.preferences(), ofGroup);
             check.services(settings.services(), group.tasks().size() == 1, ofGroup);
             for (Task task : group.tasks()) {
+                Findings ofTask = new Findings(findings, group.name(), task.name());
+                TaskAction.of(task, (field, message) -> ofTask.add(Severity.INVALID, field, message));
                 check.task(
                         task,
                         Objects.requireNonNull(settings.tasks().get(task.name())),
                         drivers.get(task.driver()),
-                        new Findings(findings, group.name(), task.name()));
+                        ofTask);
             }
         }
     }
@@ -88,15 +90,6 @@ public final class JobCheck {
                     Severity.UNSUPPORTED,
                     "Networks[0].Mode",
                     "is " + network.mode() + ", but clients have only the host's network; remove it");
-        }
-        for (NetworkAsk.Port port : network.ports()) {
-            String name = port.hostNetwork();
-            if (!name.isEmpty() && !name.equals(NodeNetwork.DEFAULT_ALIAS) && !name.startsWith("${")) {
-                findings.add(
-                        Severity.UNSUPPORTED,
-                        "Networks[0]." + (port.isStatic() ? "ReservedPorts" : "DynamicPorts") + ".HostNetwork",
-                        "is " + name + ", but clients have only the host network default; remove it");
-            }
         }
         for (VolumeAsk volume : group.needs().volumes()) {
             if (volume.kind() != VolumeAsk.Kind.HOST) {

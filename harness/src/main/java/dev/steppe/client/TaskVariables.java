@@ -82,12 +82,14 @@ final class TaskVariables {
     private void addresses(List<TaskLaunch.Port> ports) {
         for (TaskLaunch.Port port : ports) {
             String label = identifier(port.label());
+            String host = port.address().contains(":") ? "[" + port.address() + "]" : port.address();
+            String endpoint = host + ":" + port.number();
             env.put("NOMAD_IP_" + label, port.address());
             env.put("NOMAD_PORT_" + label, Integer.toString(port.to()));
-            env.put("NOMAD_ADDR_" + label, port.address() + ":" + port.number());
+            env.put("NOMAD_ADDR_" + label, endpoint);
             env.put("NOMAD_HOST_IP_" + label, port.address());
             env.put("NOMAD_HOST_PORT_" + label, Integer.toString(port.number()));
-            env.put("NOMAD_HOST_ADDR_" + label, port.address() + ":" + port.number());
+            env.put("NOMAD_HOST_ADDR_" + label, endpoint);
             env.put("NOMAD_ALLOC_PORT_" + label, Integer.toString(port.to()));
         }
     }

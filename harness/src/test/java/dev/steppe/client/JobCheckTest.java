@@ -55,7 +55,6 @@ final class JobCheckTest {
             UNSUPPORTED | task "t": vault needs Vault | '' | vault {}
             UNSUPPORTED | identity.file | '' | identity { file = true }
             UNSUPPORTED | network.mode | network { mode = "bridge" } | ''
-            UNSUPPORTED | port.host_network | network {; port "a" { host_network = "vpn" }; } | ''
             UNSUPPORTED | no CSI | volume "v" {; type = "csi"; source = "v"; } | ''
             UNSUPPORTED | must be an absolute path | '' | driver = "exec"; config {; command = "a"; work_dir = "a"; }
             UNSUPPORTED | lacks "command" | '' | driver = "raw_exec"

@@ -13,6 +13,7 @@ import dev.steppe.model.node.NodeNetwork;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -145,7 +146,7 @@ public final class NodeWriter {
                         .put("Name", name)
                         .put("ReadOnly", volume.readOnly())
                         .put("ID", volume.volumeId()));
-        node.putObject("HostNetworks");
+        hostNetworks(node.putObject("HostNetworks"), spec.equipment());
         node.putObject("CSIControllerPlugins");
         node.putObject("CSINodePlugins");
         return node;
@@ -177,14 +178,7 @@ public final class NodeWriter {
         equipment.cores().ids().forEach(cores::add);
         total.putObject("Memory").put("MemoryMB", memoryMb);
         total.putObject("Disk").put("DiskMB", diskMb);
-        ArrayNode networks = total.putArray("Networks");
-        for (NodeNetwork network : equipment.networks()) {
-            network.addresses()
-                    .forEach(address -> networks.addObject()
-                            .put("Mode", network.mode())
-                            .put("Device", network.device())
-                            .put("IP", address.address()));
-        }
+        networks(total, equipment);
         devices(total.putArray("Devices"), equipment);
         total.put("MinDynamicPort", equipment.ports().dynamicMin());
         total.put("MaxDynamicPort", equipment.ports().dynamicMax());
@@ -192,10 +186,56 @@ public final class NodeWriter {
         reserved.putObject("Cpu").put("CpuShares", cpuMhz - capacity.cpuMhz());
         reserved.putObject("Memory").put("MemoryMB", memoryMb - capacity.memoryMb());
         reserved.putObject("Disk").put("DiskMB", diskMb - capacity.diskMb());
-        String ports = equipment.ports().reserved().stream()
+        reserved.putObject("Networks")
+                .put("ReservedHostPorts", text(equipment.ports().reserved()));
+    }
+
+    private static void networks(ObjectNode resources, Equipment equipment) {
+        ArrayNode byAddress = resources.putArray("Networks");
+        ArrayNode byDevice = resources.putArray("NodeNetworks");
+        for (NodeNetwork network : equipment.networks()) {
+            network.addresses().stream()
+                    .map(NodeNetwork.Address::address)
+                    .distinct()
+                    .forEach(address -> byAddress
+                            .addObject()
+                            .put("Mode", network.mode())
+                            .put("Device", network.device())
+                            .put("IP", address));
+            ArrayNode addresses = byDevice.addObject()
+                    .put("Mode", network.mode())
+                    .put("Device", network.device())
+                    .putArray("Addresses");
+            network.addresses()
+                    .forEach(address -> addresses
+                            .addObject()
+                            .put("Alias", address.alias())
+                            .put("Address", address.address())
+                            .put("Family", address.address().contains(":") ? "ipv6" : "ipv4")
+                            .put("ReservedPorts", text(address.reserved())));
+        }
+    }
+
+    /** Each with the address that its setting has selected, as a network of that address alone. */
+    private static void hostNetworks(ObjectNode byName, Equipment equipment) {
+        for (NodeNetwork network : equipment.networks()) {
+            for (NodeNetwork.Address address : network.addresses()) {
+                String host = address.address();
+                if (!address.alias().equals(NodeNetwork.DEFAULT_ALIAS)) {
+                    byName.putObject(address.alias())
+                            .put("Name", address.alias())
+                            .put("CIDR", host.isEmpty() ? "" : host + (host.contains(":") ? "/128" : "/32"))
+                            .put("Interface", network.device())
+                            .put("ReservedPorts", text(address.reserved()));
+                }
+            }
+        }
+    }
+
+    private static String text(List<Equipment.PortRange> ports) {
+        return ports.stream()
                 .map(range -> range.first() == range.last() ? "" + range.first() : range.first() + "-" + range.last())
                 .collect(Collectors.joining(","));
-        reserved.putObject("Networks").put("ReservedHostPorts", ports);
     }
 
     /** The amount in an attribute, divided by two to the power of {@code shift}; at least {@code capacity}. */

@@ -77,6 +77,7 @@ final class ClientSection {
         return ClientSettings.builder()
                 .machine(machine())
                 .disabledDrivers(drivers.disabled())
+                .remoteExecDisabled(section.flag("disable_remote_exec", false))
                 .killTimeoutMaxMs(section.timeMs("max_kill_timeout", defaults.killTimeoutMaxMs()))
                 .build();
     }

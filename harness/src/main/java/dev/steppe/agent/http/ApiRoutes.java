@@ -47,8 +47,9 @@ final class ApiRoutes {
         routes.addAll(AllocationRoutes.routes());
         routes.addAll(new TaskRoutes(files).routes());
         routes.addAll(new FileRoutes(files).routes());
-        routes.add(new ExecRoute().route());
+        routes.addAll(new ExecRoute().routes());
         routes.addAll(NodeRoutes.routes());
+        routes.addAll(NodeMetaRoutes.routes());
         routes.addAll(UsageRoutes.routes());
         routes.addAll(NodePoolRoutes.routes());
         routes.addAll(NamespaceRoutes.routes());

@@ -224,6 +224,7 @@ public final class ApiServer implements AutoCloseable {
             boolean isOfTask = route.path().startsWith(TaskRoutes.PREFIX);
             if (!isOfTask
                     && !ApiRoutes.isOfAgent(route)
+                    && !route.path().equals(ExecRoute.ACTION_PATH)
                     && !call.region().access().isServer()) {
                 throw new RequestRefused(NOT_SERVED, "this agent is a client: send the request to a server");
             }

@@ -4,18 +4,24 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.json.TaskAction;
+import dev.steppe.client.AssignedAllocation;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The route that runs commands beside tasks. */
+/** The routes that run commands beside tasks: any command, or an action of the job. */
 final class ExecRoute {
+    /** The only route of a job that a client serves. */
+    static final String ACTION_PATH = "/v1/job/{job}/action";
+
     private static final int BAD_REQUEST = 400;
     private static final int ERROR = 500;
     private static final int UNAVAILABLE = 503;
@@ -34,20 +40,84 @@ final class ExecRoute {
             new SynchronousQueue<>(),
             new NamedThreads("exec-input", HaltSwitch.log()));
 
-    Route route() {
-        return new Route(
-                "GET",
-                "/v1/client/allocation/{id}/exec",
-                "runs a command beside a task, over a WebSocket",
-                List.of("task", "command", "tty"),
-                "",
-                new Route.Streaming(this::begin));
+    List<Route> routes() {
+        return List.of(
+                new Route(
+                        "GET",
+                        "/v1/client/allocation/{id}/exec",
+                        "runs a command beside a task, over a WebSocket",
+                        List.of("task", "command", "tty"),
+                        "",
+                        new Route.Streaming((call, exchange) -> begin(
+                                call,
+                                TaskRoutes.target(call),
+                                words(call.query().text("command")),
+                                exchange))),
+                new Route(
+                        "GET",
+                        ACTION_PATH,
+                        "runs an action of a job beside a task, over a WebSocket",
+                        List.of("action", "allocID", "group", "task", "command", "tty"),
+                        "",
+                        new Route.Streaming(this::beginAction)));
     }
 
-    private void begin(Call call, Exchange exchange) {
+    /** The action is that of the version which the allocation runs, so only its client looks it up. */
+    private void beginAction(Call ofJob, Exchange exchange) {
+        Query query = ofJob.query();
+        for (String name : List.of("action", "allocID", "task")) {
+            if (query.text(name).isEmpty()) {
+                throw new RequestRefused(BAD_REQUEST, "the parameter " + name + " is missing");
+            }
+        }
+        if (!List.of("", "[]", "null").contains(query.text("command"))) {
+            throw new RequestRefused(BAD_REQUEST, "an action runs the command of its job: leave out command");
+        }
+        Call call = new Call(
+                ofJob.region(),
+                ofJob.regions(),
+                Map.of("id", query.text("allocID")),
+                query,
+                ofJob.body(),
+                ofJob.inputs());
+        String address = TaskRoutes.remoteAddress(call);
+        if (!address.isEmpty()) {
+            throw new ServedElsewhere(address);
+        }
         TaskRoutes.Target target = TaskRoutes.target(call);
-        ExecCommand command = new ExecCommand(
-                words(call.query().text("command")), call.query().flag("tty"));
+        target.runtime()
+                .assigned(target.id())
+                .thenAccept(allocation ->
+                        begin(call, target, action(ofJob, allocation).words(), exchange))
+                .exceptionally(fault -> {
+                    exchange.answer(
+                            fault.getCause() instanceof RequestRefused refused
+                                    ? Answers.refusal(refused)
+                                    : Answers.text(ERROR, TaskRoutes.sentence(fault)));
+                    return null;
+                });
+    }
+
+    /** Nomad's command sends no namespace; the id of the allocation decides it. */
+    private static TaskAction action(Call call, AssignedAllocation allocation) {
+        String group = call.query().text("group");
+        if (!allocation.job().key().id().equals(call.path("job"))
+                || !(group.isEmpty() || group.equals(allocation.slot().group()))) {
+            throw new RequestRefused(
+                    BAD_REQUEST, "the allocation is " + allocation.slot().name() + ", of another job or group");
+        }
+        String task = call.query().text("task");
+        String name = call.query().text("action");
+        return allocation.group().tasks().stream()
+                .filter(candidate -> candidate.name().equals(task))
+                .flatMap(found -> TaskAction.of(found).stream())
+                .filter(action -> action.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new RequestRefused(BAD_REQUEST, "action " + name + " not found in task " + task));
+    }
+
+    private void begin(Call call, TaskRoutes.Target target, List<String> words, Exchange exchange) {
+        ExecCommand command = new ExecCommand(words, call.query().flag("tty"));
         if (!exchange.isUpgrade()) {
             throw new RequestRefused(BAD_REQUEST, "commands need a WebSocket: ask for an upgrade of the connection");
         }

@@ -13,9 +13,12 @@ import dev.steppe.agent.api.JobDiff;
 import dev.steppe.agent.api.JobProgress;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RegionState.Table;
+import dev.steppe.agent.json.TaskAction;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
@@ -63,6 +66,12 @@ final class JobReads {
                                 JobReads::versions)
                         .shared()
                         .with("diffs", "diff_version", "diff_tag"),
+                Route.read(
+                                "/v1/job/{job}/actions",
+                                "lists the actions of a job",
+                                "JobAction[]",
+                                ofJob((state, row) -> actions(row)))
+                        .shared(),
                 Route.read("/v1/job/{job}/allocations", "lists allocations", "AllocationStub[]", JobReads::allocations)
                         .shared()
                         .with("all"),
@@ -144,6 +153,23 @@ final class JobReads {
                     JobProgress.of(state.view(), row).modifyIndex());
             return Found.ofJob(row.key(), index, () -> body.apply(state, row));
         };
+    }
+
+    private static JsonNode actions(JobVersion row) {
+        ArrayNode list = JsonNodeFactory.instance.arrayNode();
+        for (TaskGroup group : row.spec().groups()) {
+            for (Task task : group.tasks()) {
+                for (TaskAction action : TaskAction.of(task)) {
+                    ObjectNode entry = list.addObject()
+                            .put("Name", action.name())
+                            .put("TaskGroupName", group.name())
+                            .put("TaskName", task.name())
+                            .put("Command", action.command());
+                    action.arguments().forEach(entry.putArray("Args")::add);
+                }
+            }
+        }
+        return list;
     }
 
     private static Found versions(Call call, RegionState state) {

@@ -20,7 +20,6 @@ final class UnservedRoutes {
     private static final String CSI = "the management of CSI volumes";
 
     private static final List<Family> FAMILIES = List.of(
-            new Family("/v1/client/metadata", "dynamic node metadata"),
             new Family("/v1/client/", "this request to a client"),
             new Family("/v1/allocation/", "this request for an allocation"),
             new Family("/v1/deployment/", "this request for a deployment"),
@@ -42,7 +41,6 @@ final class UnservedRoutes {
 
     static List<Route> routes() {
         List<Route> routes = new ArrayList<>();
-        add(routes, "job actions; use alloc exec", "GET /v1/job/{job}/actions", "GET /v1/job/{job}/action");
         add(routes, SERVICES, "GET /v1/job/{job}/services", "GET /v1/allocation/{id}/services");
         add(routes, "the statuses of jobs; use /v1/jobs", "GET /v1/jobs/statuses", "PUT /v1/jobs/statuses");
         add(routes, "checks at this path; use /v1/client/allocation/ID/checks", "GET /v1/allocation/{id}/checks");

@@ -41,25 +41,30 @@ public final class RemoteCommandSession implements WebSocket.Listener {
     /**
      * What to run, and where.
      *
+     * @param route that starts the command, with its query
      * @param terminalSize {@code ROWS COLUMNS}; null = without a terminal, empty = of unknown size
      */
     public record Command(
             String allocationId,
             String task,
-            List<String> words,
+            String route,
             @Nullable String terminalSize) {
-        /** Takes a copy. */
-        public Command {
-            words = List.copyOf(words);
+        /** The program and arguments {@code words}. */
+        public Command(String allocationId, String task, List<String> words, @Nullable String terminalSize) {
+            this(allocationId, task, execRoute(allocationId, words), terminalSize);
         }
 
         private String path() {
-            ArrayNode list = JsonNodeFactory.instance.arrayNode();
-            words.forEach(list::add);
-            return "/v1/client/allocation/" + AgentClient.encoded(allocationId) + "/exec?task="
-                    + AgentClient.encoded(task) + "&tty=" + (terminalSize != null) + "&command="
-                    + AgentClient.encoded(list.toString());
+            return route + "&task=" + AgentClient.encoded(task) + "&tty=" + (terminalSize != null);
         }
+    }
+
+    /** The route that starts the program and arguments {@code words} in an allocation. */
+    public static String execRoute(String allocationId, List<String> words) {
+        ArrayNode list = JsonNodeFactory.instance.arrayNode();
+        words.forEach(list::add);
+        return "/v1/client/allocation/" + AgentClient.encoded(allocationId) + "/exec?command="
+                + AgentClient.encoded(list.toString());
     }
 
     /** Runs a command to its end and returns its exit code. Without {@code in}, its input is empty. */

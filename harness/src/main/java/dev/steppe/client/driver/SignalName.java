@@ -1,5 +1,6 @@
 package dev.steppe.client.driver;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -11,6 +12,11 @@ public final class SignalName {
             "XFSZ");
 
     private SignalName() {}
+
+    /** All signals that a task can be sent, with {@code SIG}, sorted. */
+    public static List<String> all() {
+        return NAMES.stream().sorted().map(name -> "SIG" + name).toList();
+    }
 
     /** The signal without {@code SIG}, in capitals; refuses unknown ones. */
     public static String bare(String signal) throws DriverFault {

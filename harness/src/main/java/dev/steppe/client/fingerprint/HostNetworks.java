@@ -3,7 +3,6 @@ package dev.steppe.client.fingerprint;
 import dev.steppe.client.fingerprint.MachineConfig.HostNetwork;
 import dev.steppe.ip.InterfaceAddress;
 import dev.steppe.model.node.NodeNetwork;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,9 +25,10 @@ final class HostNetworks {
      * The networks of the node; the first address is that of {@code default}. A host network that selects no address is
      * left out.
      *
-     * @throws IOException if the configured interface has no address
+     * @throws MissingAddressException if the configured interface has no address
      */
-    static List<NodeNetwork> of(MachineConfig.Networks config, List<InterfaceAddress> machine) throws IOException {
+    static List<NodeNetwork> of(MachineConfig.Networks config, List<InterfaceAddress> machine)
+            throws MissingAddressException {
         HostNetworks chosen = new HostNetworks(config, machine);
         chosen.addDefault();
         config.hostNetworks().forEach((alias, network) -> {
@@ -42,7 +42,7 @@ final class HostNetworks {
     }
 
     /** Tasks must never get another address than the one that the operator chose: it may be a public one. */
-    private void addDefault() throws IOException {
+    private void addDefault() throws MissingAddressException {
         HostNetwork configured = config.hostNetworks().get(NodeNetwork.DEFAULT_ALIAS);
         if (configured != null) {
             if (!add(NodeNetwork.DEFAULT_ALIAS, configured)) {
@@ -79,11 +79,11 @@ final class HostNetworks {
         return byDevice.computeIfAbsent(device, name -> new ArrayList<>());
     }
 
-    private IOException missing(String problem) {
+    private MissingAddressException missing(String problem) {
         List<String> present = machine.stream()
                 .filter(address -> !address.isLinkLocal())
                 .map(address -> address.device() + " " + address.address())
                 .toList();
-        return new IOException(problem + "; this machine has " + String.join(", ", present));
+        return new MissingAddressException(problem + "; this machine has " + String.join(", ", present));
     }
 }

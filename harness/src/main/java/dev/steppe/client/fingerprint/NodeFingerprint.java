@@ -74,7 +74,7 @@ public final class NodeFingerprint {
         processors(processors, attributes);
         attributes.put("cpu.reservablecores", Integer.toString(cores.size()));
         attributes.put("cpu.usablecompute", Integer.toString(left(usableMhz, reserved.cpuMhz())));
-        system(attributes);
+        attributes.putAll(SystemAttributes.of(files));
         attributes.put("memory.totalbytes", Long.toString(memoryBytes));
         attributes.put("unique.storage.volume", store.name());
         attributes.put("unique.storage.bytestotal", Long.toString(store.getTotalSpace()));
@@ -120,17 +120,6 @@ public final class NodeFingerprint {
         if (!processors.model().isEmpty()) {
             attributes.put("cpu.modelname", processors.model());
         }
-    }
-
-    private void system(Map<String, String> attributes) {
-        String arch = System.getProperty("os.arch", "");
-        attributes.put("kernel.name", "linux");
-        attributes.put("kernel.arch", arch.equals("amd64") ? "x86_64" : arch);
-        attributes.put("kernel.version", System.getProperty("os.version", ""));
-        attributes.put("os.name", files.value("etc/os-release", "ID", '='));
-        attributes.put("os.version", files.value("etc/os-release", "VERSION_ID", '='));
-        attributes.put("unique.hostname", files.line("proc/sys/kernel/hostname"));
-        attributes.values().removeIf(String::isEmpty);
     }
 
     /** What the machine has, or less if this process is limited. */

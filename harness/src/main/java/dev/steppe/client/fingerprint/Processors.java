@@ -40,7 +40,7 @@ record Processors(List<Integer> ids, int frequencyMhz, int totalMhz, String mode
     }
 
     /** A list such as {@code 0-3,8}. */
-    private static List<Integer> numbers(String list) {
+    static List<Integer> numbers(String list) {
         List<Integer> numbers = new ArrayList<>();
         for (String range : list.split(",", -1)) {
             String[] ends = range.strip().split("-", 2);

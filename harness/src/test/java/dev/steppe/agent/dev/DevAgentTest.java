@@ -471,6 +471,7 @@ final class DevAgentTest {
                     || path.equals("/v1/agent/monitor")
                     || path.contains("{pool}")
                     || path.equals("/v1/volume/csi/{id}") // Nothing registers CSI volumes over HTTP.
+                    || path.equals("/v1/client/metadata") // Only a client keeps it, and these nodes are simulated.
                     || path.startsWith("/v1/client/fs/")) {
                 continue;
             }

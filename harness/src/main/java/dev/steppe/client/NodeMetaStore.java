@@ -1,0 +1,75 @@
+package dev.steppe.client;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRules;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the {@link NodeMeta} of a client across restarts. Any thread. */
+final class NodeMetaStore {
+    private static final System.Logger LOG = System.getLogger(NodeMetaStore.class.getName());
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final TypeReference<TreeMap<String, @Nullable String>> DYNAMIC = new TypeReference<>() {};
+
+    private final ClientMachine machine;
+    private final Path file;
+    private volatile NodeMeta meta;
+
+    /** Finds the changes that an earlier client in {@code directory} has kept. */
+    NodeMetaStore(ClientMachine machine, Path directory, SortedMap<String, String> configured) {
+        this.machine = machine;
+        file = directory.resolve("meta");
+        meta = new NodeMeta(configured, machine.onHost(() -> read(file), new TreeMap<>()));
+    }
+
+    /** A damaged file does not keep the client from its running tasks. */
+    private static SortedMap<String, @Nullable String> read(Path file) {
+        try {
+            return Files.exists(file) ? JSON.readValue(CheckedFile.read(file), DYNAMIC) : new TreeMap<>();
+        } catch (IOException fault) {
+            LOG.log(Level.ERROR, "the dynamic metadata of the node is lost; set it again with node meta apply", fault);
+            return new TreeMap<>();
+        }
+    }
+
+    NodeMeta current() {
+        return meta;
+    }
+
+    /** {@code node} with the current metadata. */
+    Node publishedBy(Node node) {
+        return node.toBuilder().meta(meta.merged()).build();
+    }
+
+    /**
+     * Applies all {@code changes} to {@code node}, durably, or none. Blocks.
+     *
+     * @throws OperatingFault if the changes are invalid
+     * @throws IOException if they cannot be kept
+     */
+    synchronized NodeMeta apply(Node node, Map<String, @Nullable String> changes) throws OperatingFault, IOException {
+        NodeMeta changed = meta.with(changes);
+        String refusal = NodeRules.refusal(
+                List.of(node.toBuilder().meta(changed.merged()).build()));
+        if (!refusal.isEmpty()) {
+            throw new OperatingFault("servers would refuse the node: " + refusal);
+        }
+        meta = machine.onHost(
+                () -> {
+                    CheckedFile.write(file, JSON.writeValueAsBytes(changed.dynamic()), true);
+                    return changed;
+                },
+                changed);
+        return changed;
+    }
+}
