@@ -54,7 +54,7 @@ final class ArchitectureTest {
                     place            | IO | agent.json
                     replay           | IO | text
                     sim              | IO | check fault
-                    sim.region       | IO | check fault sim
+                    sim.region       | IO | agent.client agent.json check client client.driver cluster fault sim
                     cli              | IO | agent.config agent.dev agent.json agent.log agent.process agent.remote agent.snapshot agent.tls agent.variable cluster demo doctor gate hcl jobfile load load.report place replay sim sim.region text
                     """);
 

@@ -5,6 +5,8 @@ import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
 import dev.steppe.gateway.GatewayMessage.Watch;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.StateView;
@@ -93,6 +95,27 @@ final class NodeWatches {
         if (hasEndedShutdown) {
             changed.addAll(delaying);
         }
+        view.journal().forEachNode(ordinal -> noteReturn(before, view.nodeAt(ordinal)));
+    }
+
+    /**
+     * The client of a node that is back may have noticed no gap. A full response makes it repeat the reports that the
+     * servers lack.
+     */
+    private void noteReturn(StateView before, NodeRow node) {
+        if (node.modifyIndex() > before.index()
+                && !isSilent(node)
+                && isSilent(before.node(node.node().id()))) {
+            NodeClient client = clients.get(node.node().id());
+            if (client != null) {
+                client.forget();
+                changed.add(client);
+            }
+        }
+    }
+
+    private static boolean isSilent(@Nullable NodeRow node) {
+        return node != null && (node.status() == NodeStatus.DOWN || node.status() == NodeStatus.DISCONNECTED);
     }
 
     /** Most changes are what the client itself has reported: that an allocation runs, or is healthy. */

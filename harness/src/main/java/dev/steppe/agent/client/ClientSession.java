@@ -318,7 +318,7 @@ public final class ClientSession implements Agent, ClientListener {
     }
 
     private void onAssigned(ClientRuntime client, Assigned assigned) {
-        isComparisonWanted |= !runs.isEmpty();
+        isComparisonWanted = true; // Also without allocations: the servers may await the end of a forgotten one.
         seenIndex = assigned.index();
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
         for (Assignment assignment : assigned.assignments()) {
@@ -376,7 +376,7 @@ public final class ClientSession implements Agent, ClientListener {
             } else if (answer instanceof GatewayMessage.Refused) { // By servers of an older build.
                 stopOrphans(client);
             } else {
-                isComparisonWanted |= !runs.isEmpty();
+                isComparisonWanted |= !runs.isEmpty() || answer instanceof GatewayMessage.Unknown;
             }
             comparison.end(nowMs() + RETRY_MS);
         });
@@ -416,13 +416,7 @@ public final class ClientSession implements Agent, ClientListener {
         Run run = run(id);
         stop(client, id, run);
         AllocationUpdate reported = run.reported;
-        if (reported == null) {
-            CompletionStage<Void> unused = client.allocations().thenAccept(knownIds -> {
-                if (!knownIds.contains(id)) {
-                    changes.putIfAbsent(id, AllocationReports.forgotten(id));
-                }
-            });
-        } else if (reported.status().isTerminal()) {
+        if (reported != null && reported.status().isTerminal()) {
             taskStates.forget(id);
             changes.putIfAbsent(id, reported);
         }
@@ -433,7 +427,19 @@ public final class ClientSession implements Agent, ClientListener {
             run.isStopping = true;
             shutdownWatch.stopping(id);
             client.stop(id, "the allocation is no longer wanted on this machine");
+            if (run.reported == null) {
+                reportEndIfUnknown(client, id);
+            }
         }
+    }
+
+    /** The client reports nothing about an allocation whose spec it never got, or whose record it has lost. */
+    private void reportEndIfUnknown(ClientRuntime client, AllocationId id) {
+        CompletionStage<Void> unused = client.allocations().thenAccept(knownIds -> {
+            if (!knownIds.contains(id)) {
+                changes.putIfAbsent(id, AllocationReports.forgotten(id));
+            }
+        });
     }
 
     private void onSpec(ClientRuntime client, Assignment assignment, Run run, Answer answer) {

@@ -43,6 +43,9 @@ final class EntryChecker {
         for (AllocationId id : after.journal().allocations()) {
             Allocation then = before.allocation(id);
             Allocation now = after.allocation(id);
+            if (now != null && !now.slot().job().equals(SimJobs.APP)) {
+                continue;
+            }
             if (now != null && then == null) {
                 placed(region, now, before, after);
             } else if (now != null && then != null && then.status().desired() == DesiredStatus.RUN) {

@@ -9,14 +9,22 @@ import dev.steppe.fault.SeededRandom;
  * @param entry entries of a log
  * @param health allocations
  * @param fault faults and actions of operators, whenever one may happen
+ * @param node faults of nodes, whenever one may happen
+ * @param machine workers, starts and writes of a client
  */
-record Rates(int message, int entry, int health, int fault) {
+record Rates(int message, int entry, int health, int fault, int node, int machine) {
     /** For a course whose deviations are given. */
-    static final Rates NONE = new Rates(0, 0, 0, 0);
+    static final Rates NONE = new Rates(0, 0, 0, 0, 0, 0);
 
     /** The rates of a seed. */
     static Rates of(long seed) {
         SeededRandom random = new SeededRandom(seed).split();
-        return new Rates((int) random.skewed(150), (int) random.skewed(12), (int) random.skewed(80), random.below(500));
+        return new Rates(
+                (int) random.skewed(150),
+                (int) random.skewed(12),
+                (int) random.skewed(80),
+                random.below(500),
+                random.below(400),
+                (int) random.skewed(100));
     }
 }

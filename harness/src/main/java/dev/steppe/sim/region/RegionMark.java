@@ -54,7 +54,28 @@ enum RegionMark {
     /** A region that waited for others lost healthy allocations. */
     HEALTH_LOST_WHILE_BLOCKED,
     /** Two regions were complete while a third was not started. */
-    SEVERAL_STARTERS;
+    SEVERAL_STARTERS,
+    /** A node was cut off from its servers. */
+    NODE_CUT_OFF,
+    /** An agent was killed. */
+    AGENT_KILLED,
+    NODE_REBOOTED,
+    RECORDS_DAMAGED,
+    RECORDS_WIPED,
+    /** The wall clock of a node jumped. */
+    CLOCK_SET,
+    /** A driver reported that a task has not started. */
+    START_FAILED,
+    /** A task failed by itself. */
+    TASK_FAILED,
+    /** A client killed a task. */
+    TASK_KILLED,
+    /** The servers waited for an allocation on a silent node. */
+    ALLOCATION_UNKNOWN,
+    /** Such an allocation was back in time. */
+    ALLOCATION_RECONNECTED,
+    /** A client without servers stopped an allocation. */
+    STOPPED_ON_CLIENT;
 
     /** The name in reports: lower case, with hyphens. */
     String label() {

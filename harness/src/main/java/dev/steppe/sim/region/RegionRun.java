@@ -13,6 +13,8 @@ final class RegionRun {
     /** When the next event may happen: after a while, or before the one before it has had its effect. */
     private static final List<Long> EVENT_GAPS_MS = List.of(900L, 40L, 150L);
 
+    private static final List<Long> NODE_GAPS_MS = List.of(1_100L, 10L, 400L);
+    private static final int LOCAL_JOB_PERMILLE = 800;
     private static final long FIRST_RELEASE_MS = 60_000;
 
     private final Trace trace;
@@ -37,7 +39,7 @@ final class RegionRun {
         course.calm(false);
         Setting setting = Setting.of(course);
         course.calm(true);
-        world = new RegionWorld(course, rates, setting, trace, plugin);
+        world = new RegionWorld(course, rates, setting, trace, plugin, new RandomFleet());
         world.tell("all", setting.toString());
         operator = new SimOperator(world);
     }
@@ -54,10 +56,12 @@ final class RegionRun {
     @Nullable
     Failure play() {
         Failure failure = null;
+        QuietLog quiet = new QuietLog();
         try {
             begin();
             world.course().calm(false);
             happen();
+            troubleNodes(world.regions().get(world.regions().size() - 1));
             operator.submit(world.regions().get(0), world.setting().regions());
             world.run(faultsMs, () -> false);
             new RestPhase(world, operator).run();
@@ -70,6 +74,8 @@ final class RegionRun {
             failure = new Failure(violation.invariant(), violation.detail(), trace.eventCount());
         } catch (InvariantBroken broken) {
             failure = new Failure("P7", String.valueOf(broken.getMessage()), trace.eventCount());
+        } finally {
+            quiet.restore();
         }
         if (failure != null) {
             world.tell("all", "violates " + failure.invariant() + ": " + failure.detail());
@@ -80,8 +86,7 @@ final class RegionRun {
     /** Every region serves a first release. */
     private void begin() {
         for (SimRegion region : world.regions()) {
-            region.elect(1);
-            region.clients().start();
+            region.start();
         }
         world.run(2_000, () -> false);
         operator.submit(world.regions().get(0), world.setting().regions());
@@ -93,6 +98,29 @@ final class RegionRun {
         if (!isSuccessful) {
             throw new InvariantViolated("L1", "the first release did not succeed everywhere, though nothing failed");
         }
+    }
+
+    /**
+     * Faults of nodes are confined to one region, so that they meet each other and the jobs that have rules on them.
+     */
+    private void troubleNodes(SimRegion region) {
+        for (int index = 0; index < LocalJobs.COUNT; index++) {
+            if (world.course().choose("local job", LOCAL_JOB_PERMILLE, 2) == 1) {
+                operator.submitLocal(region, index);
+            }
+        }
+        world.after(NODE_GAPS_MS.get(0), () -> happenToNode(region));
+    }
+
+    private void happenToNode(SimRegion region) {
+        int nodeCount = region.nodes().size();
+        int choice = world.course().choose("node event", world.rates().node(), 1 + NodeEvent.ALL.size() * nodeCount);
+        if (choice > 0) {
+            operator.happen(
+                    NodeEvent.ALL.get((choice - 1) / nodeCount), region.nodes().get((choice - 1) % nodeCount));
+        }
+        int gap = choice == 0 ? 0 : world.course().choose("node gap", 300, NODE_GAPS_MS.size());
+        world.after(NODE_GAPS_MS.get(gap), () -> happenToNode(region));
     }
 
     private void happen() {

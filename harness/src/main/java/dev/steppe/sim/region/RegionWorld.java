@@ -35,11 +35,14 @@ final class RegionWorld {
     /** Far more than rollouts need: a watcher that asks again and again would never let the time pass. */
     private static final int EVENTS_MAX = 50_000;
 
+    private static final int NODE_EVENTS_MAX = 5_000;
+
     private final Course course;
     private final Rates rates;
     private final Setting setting;
     private final Trace trace;
     private final SimPlugin plugin;
+    private final SimFleet fleet;
     private final EventQueue events = new EventQueue();
     private final RegionMessageCodec codec = new RegionMessageCodec();
     private final ExpandableArrayBuffer wire = new ExpandableArrayBuffer();
@@ -51,8 +54,10 @@ final class RegionWorld {
     private long nowNs;
     private long sentCount;
     private int eventsInSecond;
+    private final long eventsMax;
 
-    RegionWorld(Course course, Rates rates, Setting setting, Trace trace, SimPlugin plugin) {
+    RegionWorld(Course course, Rates rates, Setting setting, Trace trace, SimPlugin plugin, SimFleet fleet) {
+        this.fleet = fleet;
         this.plugin = plugin;
         this.course = course;
         this.rates = rates;
@@ -67,6 +72,11 @@ final class RegionWorld {
         for (int i = 0; i < setting.regions().size(); i++) {
             regions.add(new SimRegion(this, i, members));
         }
+        eventsMax = EVENTS_MAX
+                + NODE_EVENTS_MAX
+                        * regions.stream()
+                                .mapToLong(region -> region.nodes().size())
+                                .sum();
     }
 
     Course course() {
@@ -83,6 +93,10 @@ final class RegionWorld {
 
     SimPlugin plugin() {
         return plugin;
+    }
+
+    SimFleet fleet() {
+        return fleet;
     }
 
     RolloutChecker checker() {
@@ -122,6 +136,11 @@ final class RegionWorld {
         steps.add(String.format(Locale.ROOT, "%8.3f s  %-10s %s", nowNs / 1e9, who, what));
     }
 
+    /** Something that is part of the hash, but too frequent for a report. */
+    void trace(String who, String what) {
+        trace.tell(nowNs, who, what);
+    }
+
     /** What was told so far, a line each. */
     List<String> steps() {
         return steps;
@@ -151,9 +170,9 @@ final class RegionWorld {
             boolean isNextSecond =
                     TimeUnit.NANOSECONDS.toSeconds(nowNs) != TimeUnit.NANOSECONDS.toSeconds(events.nextNs());
             eventsInSecond = isNextSecond ? 0 : eventsInSecond + 1;
-            if (eventsInSecond > EVENTS_MAX) {
+            if (eventsInSecond > eventsMax) {
                 throw new InvariantViolated(
-                        "L2", "the regions keep each other busy: more than " + EVENTS_MAX + " events in a second");
+                        "L2", "the regions keep each other busy: more than " + eventsMax + " events in a second");
             }
             nowNs = events.nextNs();
             events.doNext();

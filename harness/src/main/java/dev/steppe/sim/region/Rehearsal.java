@@ -1,6 +1,5 @@
 package dev.steppe.sim.region;
 
-import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.command.Command;
@@ -10,7 +9,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.RolloutStrategy;
-import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Node;
@@ -33,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class Rehearsal {
     private static final String OLD = "r0";
     private static final String NEW = "r1";
-    private static final String RELEASE = "RELEASE";
     private static final long STALL_MS = 600_000;
     private static final long DAY_MS = 86_400_000;
     private static final long SETTLE_MS = 10_000;
@@ -44,7 +41,7 @@ public final class Rehearsal {
     private final Multiregion multiregion;
     private final List<Planned> faults;
     private final RegionWorld world;
-    private final Map<String, RehearsalClients> clients = new TreeMap<>();
+    private final RehearsalFleet fleet;
     private final Map<String, EnumMap<DeploymentStatus, Long>> firstSeen = new TreeMap<>();
     private final Map<String, Deployment> seen = new TreeMap<>();
     private final List<Event> events = new ArrayList<>();
@@ -123,11 +120,9 @@ public final class Rehearsal {
                 STALL_MS,
                 true,
                 false);
+        fleet = new RehearsalFleet(job, nodes);
         world = new RegionWorld(
-                Course.of(Collections.emptySortedMap()), Rates.NONE, setting, new Trace(null), SimPlugin.OWN);
-        for (SimRegion region : world.regions()) {
-            clients.put(region.name(), new RehearsalClients(region, nodes.getOrDefault(region.name(), List.of())));
-        }
+                Course.of(Collections.emptySortedMap()), Rates.NONE, setting, new Trace(null), SimPlugin.OWN, fleet);
         restMs = restMs(job, multiregion);
     }
 
@@ -143,13 +138,11 @@ public final class Rehearsal {
 
     /** Rolls out version 0, then version 1 with the faults; a fault says in a sentence why that was not possible. */
     public Result run() throws OperatingFault {
+        QuietLog quiet = new QuietLog();
         try {
-            for (SimRegion region : world.regions()) {
-                region.elect(1);
-                clientsOf(region).start();
-            }
+            world.regions().forEach(SimRegion::start);
             world.run(SETTLE_MS, () -> false);
-            rollOut(withRelease(OLD).withMultiregion(atOnce(multiregion)));
+            rollOut(SimJobs.rehearsed(job, OLD).withMultiregion(atOnce(multiregion)));
             if (!seen.values().stream().allMatch(one -> one.status() == DeploymentStatus.SUCCESSFUL)) {
                 throw new OperatingFault("version 0 does not become healthy everywhere, it ends "
                         + seen.values().iterator().next().status().text()
@@ -159,12 +152,14 @@ public final class Rehearsal {
             firstSeen.clear();
             events.clear();
             isRehearsed = true;
-            rollOut(withRelease(NEW));
+            rollOut(SimJobs.rehearsed(job, NEW));
         } catch (InvariantViolated violation) {
             throw new OperatingFault(
                     "the rollout breaks rule " + violation.invariant() + ", which is a fault of Steppe: "
                             + violation.detail(),
                     violation);
+        } finally {
+            quiet.restore();
         }
         return new Result(changedMs - startMs, parts(), List.copyOf(events));
     }
@@ -192,20 +187,6 @@ public final class Rehearsal {
         if (!hasEnded || seen.size() < world.regions().size()) {
             throw new OperatingFault("the rollout did not come to an end within a simulated day");
         }
-    }
-
-    private Job withRelease(String release) {
-        List<TaskGroup> groups = new ArrayList<>();
-        for (TaskGroup group : job.groups()) {
-            List<Task> tasks = new ArrayList<>();
-            for (Task task : group.tasks()) {
-                TreeMap<String, String> env = new TreeMap<>(task.env());
-                env.put(RELEASE, release);
-                tasks.add(task.withEnv(env));
-            }
-            groups.add(group.withTasks(tasks));
-        }
-        return job.withGroups(groups);
     }
 
     /** Called whenever time has passed: records what has changed, and lets the planned faults happen. */
@@ -262,18 +243,10 @@ public final class Rehearsal {
         }
     }
 
-    private RehearsalClients clientsOf(SimRegion region) {
-        RehearsalClients known = clients.get(region.name());
-        if (known == null) {
-            throw Invariant.broken("a region has no clients", region.name());
-        }
-        return known;
-    }
-
     private void happen(Fault fault, SimRegion region, long atMs) {
         switch (fault) {
             case FAIL -> {
-                clientsOf(region).fail(NEW);
+                fleet.fail(region, NEW);
                 events.add(new Event(atMs, region.name(), "fail", "the new version is unhealthy here"));
             }
             case CUT -> {

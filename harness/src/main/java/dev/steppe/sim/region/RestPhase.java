@@ -20,6 +20,9 @@ final class RestPhase {
     /** After this long, every submission from before has been decided; it could still replace a newer one. */
     private static final long SUBMISSION_MAX_MS = 15_000;
 
+    /** Longer than a new leader waits for the first heartbeat of a node. */
+    private static final long AGREEMENT_MAX_MS = 120_000;
+
     private static final long SUBMIT_EVERY_MS = 15_000;
     /** A submission takes less than this. */
     private static final long UNCHANGED_MS = 2_000;
@@ -54,13 +57,27 @@ final class RestPhase {
         living.forEach(region -> {
             region.comeBack();
             world.cutOff(region, false);
+            region.nodes().forEach(SimNode::recover);
         });
         restore(living);
         world.run(SUBMISSION_MAX_MS, () -> false);
         boolean isAtRest = world.run(REST_MAX_MS, () -> living.stream().allMatch(this::isAtRest));
         check(isAtRest, "L2", living, "did not come to rest", this::isAtRest);
+        awaitAgreement(living);
         if (!living.isEmpty()) {
             rollOut(living);
+            awaitAgreement(living);
+        }
+    }
+
+    /** The servers of each region come to believe what runs on its nodes. */
+    private void awaitAgreement(List<SimRegion> living) {
+        for (SimRegion region : living) {
+            TaskChecker checker = region.taskChecker();
+            if (!world.run(AGREEMENT_MAX_MS, () -> checker.disagreement().isEmpty())) {
+                throw new InvariantViolated(
+                        "N2", region.name() + ": " + checker.disagreement().orElse(""));
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import dev.steppe.model.job.Multiregion.RegionSpec;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;
 import java.util.ArrayList;
@@ -18,7 +19,16 @@ import java.util.TreeMap;
 final class SimJobs {
     static final JobKey APP = JobKey.of("app");
 
-    private static final String RELEASE = "RELEASE";
+    static final String RELEASE = "RELEASE";
+    static final String DRIVER = "exec";
+
+    /** A failure of the task fails its allocation, and so does a check that never passes. */
+    private static final Opaque CHECKED = Opaque.of("""
+            {"LogConfig": {"Disabled": true}, "RestartPolicy": {"Attempts": 0}, "Services": [{"Name": "app", "Checks": [
+              {"Type": "script", "Command": "check", "Interval": 3000000000, "Timeout": 1000000000}]}]}""");
+
+    private static final Opaque UNCHECKED = Opaque.of("""
+            {"LogConfig": {"Disabled": true}, "RestartPolicy": {"Attempts": 0}}""");
 
     private SimJobs() {}
 
@@ -26,7 +36,7 @@ final class SimJobs {
     static Job app(String release, Setting setting, List<String> regions) {
         SortedMap<String, String> env = new TreeMap<>();
         env.put(RELEASE, release);
-        Task task = new Task("server", "exec", 100, 64, List.of(), env, new TreeMap<>(), Opaque.NONE);
+        Task task = new Task("server", DRIVER, 100, 64, List.of(), env, new TreeMap<>(), CHECKED);
         Update update = new Update(
                 2,
                 1_000,
@@ -44,6 +54,36 @@ final class SimJobs {
             specs.add(new RegionSpec(region, count, List.of(), new TreeMap<>()));
         }
         return Job.of(APP.id(), web).withMultiregion(new Multiregion(setting.strategy(), specs));
+    }
+
+    /**
+     * A release of a user's job that the fake driver can run. The scheduler sees the same job; downloads, templates and
+     * checks are left out, and tasks that are to end do so at once.
+     */
+    static Job rehearsed(Job job, String release) {
+        List<TaskGroup> groups = new ArrayList<>();
+        for (TaskGroup group : job.groups()) {
+            groups.add(group.toBuilder()
+                    .tasks(group.tasks().stream()
+                            .map(task -> rehearsed(task, release))
+                            .toList())
+                    .update(group.update().toBuilder()
+                            .health(HealthSource.TASK_STATES)
+                            .build())
+                    .opaque(Opaque.NONE)
+                    .loose(Opaque.NONE)
+                    .build());
+        }
+        return job.withGroups(groups);
+    }
+
+    private static Task rehearsed(Task task, String release) {
+        SortedMap<String, String> env = new TreeMap<>();
+        env.put(RELEASE, release);
+        if (task.life().phase() != TaskLife.Phase.MAIN && !task.life().sidecar()) {
+            env.put(SimTask.RUNS_MS, "0");
+        }
+        return task.toBuilder().env(env).opaque(UNCHECKED).loose(Opaque.NONE).build();
     }
 
     static String release(Job job) {

@@ -16,10 +16,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/** Operators and accidents: makes a {@link SimEvent} happen to a region. */
+/** Operators and accidents: makes a {@link SimEvent} happen to a region, or a {@link NodeEvent} to a node. */
 final class SimOperator {
     private final RegionWorld world;
     private int releaseCount;
+    private int localVersionCount;
 
     SimOperator(RegionWorld world) {
         this.world = world;
@@ -69,13 +70,11 @@ final class SimOperator {
             case STOP_EVERYWHERE -> world.regions().forEach(one -> propose(one, new Command.StopJob(SimJobs.APP)));
             case EVALUATE -> propose(region, new Command.EvaluateJob(SimJobs.APP, true));
             case DRAIN_NODE ->
-                propose(
-                        region,
-                        new Command.DrainNodes(List.of(region.clients().nodeId(0)), DrainSpec.withoutDeadline()));
+                propose(region, new Command.DrainNodes(List.of(region.nodeIds().get(0)), DrainSpec.withoutDeadline()));
             case LOSE_NODE ->
                 propose(
                         region,
-                        new Command.SetNodeStatus(List.of(region.clients().nodeId(1)), NodeStatus.DOWN));
+                        new Command.SetNodeStatus(List.of(region.nodeIds().get(1)), NodeStatus.DOWN));
             case RETURN_NODES -> returnNodes(region);
             case SCALE -> scale(region);
             case LOSE_LEADER -> region.loseLeader();
@@ -83,6 +82,37 @@ final class SimOperator {
             case RETURN_REGION -> region.comeBack();
             case CUT_OFF -> world.cutOff(region, true);
             case RECONNECT -> world.cutOff(region, false);
+        }
+    }
+
+    /** Submits a new version of one of the {@link LocalJobs}. */
+    void submitLocal(SimRegion region, int index) {
+        Job job = LocalJobs.job(index, ++localVersionCount);
+        world.tell(region.name(), "is given a new version of " + job.key().id());
+        ask(region, new GatewayMessage.Submit(0, job, Command.ANY_INDEX, 0));
+    }
+
+    void happen(NodeEvent event, SimNode node) {
+        switch (event) {
+            case CUT -> node.cut();
+            case KILL_AGENT -> node.killAgent("between two events");
+            case REBOOT -> node.reboot();
+            case DAMAGE_RECORDS -> node.damageRecords();
+            case WIPE_RECORDS -> node.wipe(false);
+            case WIPE_DIRECTORY -> node.wipe(true);
+            case SET_CLOCK -> node.setClock();
+            case CRASH_TASK ->
+                node.drawTask().ifPresent(task -> {
+                    world.tell(node.name(), task + " crashes");
+                    task.crash();
+                });
+            case RESTART_TASKS ->
+                node.drawTask().ifPresent(task -> {
+                    world.tell(node.name(), "is told to restart the allocation of " + task);
+                    node.region().taskChecker().restarted(task.allocationId());
+                    node.agent().restartTasks(task.allocationId());
+                });
+            case UPDATE_JOB -> submitLocal(node.region(), world.course().draw("updated job", LocalJobs.COUNT));
         }
     }
 
@@ -95,8 +125,7 @@ final class SimOperator {
     }
 
     void returnNodes(SimRegion region) {
-        List<String> nodes =
-                List.of(region.clients().nodeId(0), region.clients().nodeId(1));
+        List<String> nodes = region.nodeIds();
         propose(region, new Command.SetNodeStatus(nodes, NodeStatus.READY));
         propose(region, new Command.SetEligibility(nodes, NodeRow.Eligibility.ELIGIBLE));
     }

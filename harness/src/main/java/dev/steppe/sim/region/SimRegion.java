@@ -16,11 +16,11 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** One region: a log, two servers of which one leads most of the time, and a clock of its own. */
+/** One region: a log, two servers of which one leads most of the time, its nodes, and a clock of its own. */
 final class SimRegion {
     private static final long COMMIT_MS = 4;
     private static final long SLOW_COMMIT_MS = 700;
-    /** How often a leader runs though nothing has happened. */
+    /** How often a leader or an agent runs though nothing has happened. */
     private static final long DUTY_CYCLE_MS = 200;
 
     private static final int PERMILLE = 1_000;
@@ -30,7 +30,8 @@ final class SimRegion {
     private final int position;
     private final RegisterLog log;
     private final List<SimServer> servers;
-    private final SimClients clients;
+    private final TaskChecker taskChecker;
+    private final List<SimNode> nodes;
     private @Nullable SimServer leader;
     private long term;
     private boolean isDown;
@@ -47,7 +48,25 @@ final class SimRegion {
         servers = List.of(
                 new SimServer(this, 1, new RegionDirectory(name, 1, members)),
                 new SimServer(this, 2, new RegionDirectory(name, 2, members)));
-        clients = new SimClients(this);
+        taskChecker = new TaskChecker(this);
+        nodes = world.fleet().nodes(name).stream()
+                .map(node -> new SimNode(this, node))
+                .toList();
+    }
+
+    /** Elects the first leader, and starts the agents of the nodes. */
+    void start() {
+        elect(1);
+        nodes.forEach(node -> node.agent().start());
+        runNodes();
+    }
+
+    private void runNodes() {
+        for (SimNode node : nodes) {
+            node.agent().tick();
+            taskChecker.look(node, DUTY_CYCLE_MS);
+        }
+        world.after(DUTY_CYCLE_MS, this::runNodes);
     }
 
     RegionWorld world() {
@@ -70,8 +89,21 @@ final class SimRegion {
         return log;
     }
 
-    SimClients clients() {
-        return clients;
+    TaskChecker taskChecker() {
+        return taskChecker;
+    }
+
+    List<SimNode> nodes() {
+        return nodes;
+    }
+
+    /** The ids that its machines have now. */
+    List<String> nodeIds() {
+        return nodes.stream().map(node -> node.declared().id()).toList();
+    }
+
+    List<SimTask> runningTasks() {
+        return nodes.stream().flatMap(node -> node.runningTasks().stream()).toList();
     }
 
     SimServer server(int memberId) {
@@ -138,6 +170,7 @@ final class SimRegion {
     private void applied(Command command, StateView before, StateView after) {
         servers.forEach(server -> server.publish(after));
         world.applied(this, command, before, after);
+        taskChecker.applied(before, after);
     }
 
     /** The leader is replaced by the other server after a while, and may learn it later than everybody else. */

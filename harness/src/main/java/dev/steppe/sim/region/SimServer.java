@@ -6,6 +6,8 @@ import dev.steppe.leader.ApplierAgent;
 import dev.steppe.leader.DeploymentWatcher;
 import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.GarbageCollector;
+import dev.steppe.leader.HeartbeatConfig;
+import dev.steppe.leader.HeartbeatMonitor;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.leader.LeaderTasks;
@@ -69,7 +71,8 @@ final class SimServer {
         LeaderTasks tasks = new LeaderTasks(
                 proposals,
                 new DeploymentWatcher(false),
-                null,
+                new HeartbeatMonitor(
+                        HeartbeatConfig.every(region.world().fleet().heartbeatMs())),
                 new PeriodicJobs(region::clockMs),
                 new GarbageCollector(Retention.DEFAULT),
                 List.of(planner));

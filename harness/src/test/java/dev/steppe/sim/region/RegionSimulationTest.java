@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rollouts keep their promises whatever happens to messages, leaders, regions and allocations. */
+/** Rollouts keep their promises whatever happens to messages, leaders, regions and allocations, and so do clients. */
 class RegionSimulationTest {
     private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(60);
 
@@ -54,7 +54,7 @@ class RegionSimulationTest {
     @Test
     @Tag("campaign")
     void keepsRulesInSeedsThatMeetEveryMark() {
-        SortedMap<String, Long> coverage = play(100_000, 150);
+        SortedMap<String, Long> coverage = play(100_000, 70);
         assertEquals(
                 List.of(),
                 coverage.keySet().stream()

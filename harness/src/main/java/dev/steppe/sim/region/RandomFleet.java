@@ -1,0 +1,58 @@
+package dev.steppe.sim.region;
+
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Node;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Two nodes in each region. The {@link Course} decides which releases and which runs fail. */
+final class RandomFleet implements SimFleet {
+    private static final Resources CAPACITY = new Resources(10_000, 10_000, 10_000);
+    private static final long HEARTBEAT_MS = 2_000;
+    private static final List<SimTask.Fate> RELEASE_FATES =
+            List.of(SimTask.Fate.WORKS, SimTask.Fate.CRASHES, SimTask.Fate.HANGS);
+
+    /** By region and release. */
+    private final Map<String, SimTask.Fate> releases = new HashMap<>(); // look-up only, never iterated
+
+    @Override
+    public List<Node> nodes(String region) {
+        return List.of(Node.of(region + "-1", "dc1", CAPACITY), Node.of(region + "-2", "dc1", CAPACITY));
+    }
+
+    @Override
+    public SortedSet<String> driverNames() {
+        return new TreeSet<>(List.of(SimJobs.DRIVER));
+    }
+
+    @Override
+    public long heartbeatMs() {
+        return HEARTBEAT_MS;
+    }
+
+    @Override
+    public SimTask.Fate fate(SimRegion region, String release) {
+        SimTask.Fate ofRelease = release.isEmpty()
+                ? SimTask.Fate.WORKS
+                : releases.computeIfAbsent(region.name() + " " + release, unused -> fateOfRelease(region, release));
+        SimTask.Fate own = choose(region, "allocation", SimTask.Fate.ALL);
+        return ofRelease == SimTask.Fate.WORKS ? own : ofRelease;
+    }
+
+    private static SimTask.Fate fateOfRelease(SimRegion region, String release) {
+        SimTask.Fate fate = choose(region, "release", RELEASE_FATES);
+        if (fate != SimTask.Fate.WORKS) {
+            region.world().tell(region.name(), "release " + release + " does not work here");
+        }
+        return fate;
+    }
+
+    private static SimTask.Fate choose(SimRegion region, String subject, List<SimTask.Fate> fates) {
+        RegionWorld world = region.world();
+        return fates.get(world.course()
+                .choose(subject + " in " + region.name(), world.rates().health(), fates.size()));
+    }
+}
