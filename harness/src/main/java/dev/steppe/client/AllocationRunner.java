@@ -112,6 +112,10 @@ final class AllocationRunner {
         return any(task -> task.adopt(runId));
     }
 
+    boolean needs(String runId) {
+        return any(task -> task.needs(runId));
+    }
+
     /** A server wants the allocation here. */
     void confirm() {
         gate.confirm();

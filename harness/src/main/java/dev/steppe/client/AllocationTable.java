@@ -82,6 +82,11 @@ final class AllocationTable {
         return runners.values().stream().anyMatch(runner -> runner.adopt(runId));
     }
 
+    /** Whether a task runs this run, or may still take it over. */
+    boolean needs(String runId) {
+        return runners.values().stream().anyMatch(runner -> runner.needs(runId));
+    }
+
     private AllocationRunner runner(AssignedAllocation allocation, @Nullable AllocationProgress earlier) {
         TaskDirectories own =
                 new TaskDirectories(directory.resolve(allocation.id().toString()));

@@ -22,6 +22,11 @@ public interface ClientMachine extends AutoCloseable {
     /** For work that may block; {@link #close} lets it finish. */
     Executor workers();
 
+    /** For calls of a driver. If it {@link TaskDriver#usesService}, none of them waits for another or for a worker. */
+    default Executor workersOf(String driver) {
+        return workers();
+    }
+
     /** New workers for one kind of work, which then waits for no other kind; {@link #close} interrupts them. */
     Executor newPool(String name);
 

@@ -49,7 +49,12 @@ record ClientParts(
 
     /** Lets a worker do something that may block. */
     <T> void offload(Callable<T> work, Outcome<T> then) {
-        workers().execute(() -> {
+        offload(workers(), work, then);
+    }
+
+    /** The same on other threads than the workers. */
+    <T> void offload(Executor threads, Callable<T> work, Outcome<T> then) {
+        threads.execute(() -> {
             try {
                 T result = work.call();
                 loop().execute(() -> then.accept(result, null));

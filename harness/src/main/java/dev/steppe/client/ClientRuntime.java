@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,9 @@ public final class ClientRuntime implements AutoCloseable {
     private final EventLoop loop;
     private final UsageMeter usage;
     private final ClientParts parts;
+    /** For what users ask of tasks; a driver that hangs there must not occupy the workers. */
+    private final Executor requests;
+
     private volatile Announcement announcement;
     /** What was found last; owned by the client's thread. */
     private @Nullable Node lastLook;
@@ -66,6 +70,7 @@ public final class ClientRuntime implements AutoCloseable {
         meta = new NodeMetaStore(machine, config.directory(), declared.meta());
         announcement = new Announcement(fingerprint(), 0);
         loop = machine.loop();
+        requests = machine.newPool("steppe-request");
         usage = new UsageMeter(
                 new Sampler.Threads(loop, machine.newPool("steppe-sample"), config.nanoClock(), config.epochClock()),
                 config.directory());
@@ -116,7 +121,9 @@ public final class ClientRuntime implements AutoCloseable {
         try {
             ClientRuntime runtime = new ClientRuntime(config, declared, listener, machine);
             runtime.allocations.restore();
-            TaskRuns.removeOthers(machine.drivers().values(), runtime.allocations::adopt);
+            machine.drivers()
+                    .values()
+                    .forEach(driver -> new RunSweeper(runtime.parts, driver, runtime.allocations).start());
             runtime.lookLater();
             runtime.loop.start();
             isOpen = true;
@@ -398,7 +405,7 @@ public final class ClientRuntime implements AutoCloseable {
 
     private <T> CompletionStage<T> work(Callable<T> action) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        machine.workers().execute(() -> complete(result, action));
+        requests.execute(() -> complete(result, action));
         return result;
     }
 

@@ -14,6 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,7 +33,9 @@ final class LocalMachine implements ClientMachine {
     private final DriverSet drivers;
     private final ThreadLoop loop;
     private final ExecutorService workers = pool("steppe-worker");
-    private final List<ExecutorService> pools = new CopyOnWriteArrayList<>();
+    private final ExecutorService serviceCallers = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, WORKER_IDLE_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads("steppe-driver"));
+    private final List<ExecutorService> pools = new CopyOnWriteArrayList<>(List.of(serviceCallers));
 
     private LocalMachine(ClientConfig config, DirectoryLock lock) throws IOException, OperatingFault {
         this.lock = lock;
@@ -55,15 +59,19 @@ final class LocalMachine implements ClientMachine {
     }
 
     private static ExecutorService pool(String name) {
-        AtomicInteger count = new AtomicInteger();
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                WORKERS, WORKERS, WORKER_IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-                    Thread thread = new Thread(work, name + "-" + count.getAndIncrement());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                WORKERS, WORKERS, WORKER_IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads(name));
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    private static ThreadFactory threads(String name) {
+        AtomicInteger count = new AtomicInteger();
+        return work -> {
+            Thread thread = new Thread(work, name + "-" + count.getAndIncrement());
+            thread.setDaemon(true);
+            return thread;
+        };
     }
 
     @Override
@@ -74,6 +82,12 @@ final class LocalMachine implements ClientMachine {
     @Override
     public Executor workers() {
         return workers;
+    }
+
+    @Override
+    public Executor workersOf(String driver) {
+        TaskDriver found = drivers.byName().get(driver);
+        return found != null && found.usesService() ? serviceCallers : workers;
     }
 
     @Override

@@ -257,13 +257,19 @@ final class TaskRunner {
         changed.run();
         int number = runCount;
         SortedMap<String, String> variables = templates.variables();
-        parts.offload(
-                () -> {
-                    // A start that seemed to fail may have succeeded after all.
-                    runs.remove(number - 1);
-                    return parts.driver(task.driver()).start(setup().launch(runs.id(number), variables));
-                },
-                this::started);
+        runs.start(number, () -> setup().launch(runs.id(number), variables), this::driverEvent, this::started);
+    }
+
+    private void driverEvent(String message) {
+        if (step == Step.BUSY) {
+            record("Driver", message);
+        }
+    }
+
+    /** Whether the task runs this run, or may still take it over. */
+    boolean needs(String runId) {
+        int number = runs.numberOf(runId);
+        return step != Step.DEAD && number >= runCount && number <= Math.max(runCount, inheritedRun);
     }
 
     /** Takes over a run that may go on: the latest one, or one that the record lacks. False for all others. */
@@ -321,7 +327,7 @@ final class TaskRunner {
         }
         step = Step.BUSY;
         String known = handle;
-        parts.offload(() -> parts.driver(task.driver()).attach(known).orElse(null), (found, fault) -> {
+        runs.call(() -> parts.driver(task.driver()).attach(known).orElse(null), (found, fault) -> {
             if (found != null) {
                 follow(found);
             } else if (fault == null) {
@@ -431,6 +437,7 @@ final class TaskRunner {
             return;
         }
         isStopping = true;
+        runs.abandonStart();
         if (step == Step.WAITING && runCount > 0 && !wasPaused) {
             resume();
         } else if (step == Step.WAITING || step == Step.PAUSED) {
@@ -564,7 +571,7 @@ final class TaskRunner {
                 Math.min(task.life().killTimeoutMs(), parts.config().settings().killTimeoutMaxMs());
         history.add("Killing", "Sent interrupt. Waiting " + (killTimeoutMs + 999) / 1_000 + "s before force killing");
         String signal = settings.killSignal().isEmpty() ? DEFAULT_SIGNAL : settings.killSignal();
-        parts.offload(
+        runs.call(
                 () -> {
                     stopped.stop(signal);
                     return "";
@@ -583,13 +590,7 @@ final class TaskRunner {
     private void kill(RunningTask stopped) {
         cancelTimer();
         timer = parts.loop().after(AGAIN_MS, () -> kill(stopped));
-        parts.workers().execute(() -> {
-            try {
-                stopped.kill();
-            } catch (DriverFault e) {
-                LOG.log(Level.WARNING, stopped.handle() + " could not be killed", e);
-            }
-        });
+        runs.killLater(stopped);
     }
 
     private void cancelTimer() {

@@ -1,15 +1,22 @@
 package dev.steppe.client;
 
+import dev.steppe.client.ClientParts.Outcome;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskDriver;
+import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.AllocationId;
 import java.lang.System.Logger.Level;
-import java.util.Collection;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** The numbered runs of one task, as its driver knows them. Any thread. */
+/** The numbered runs of one task, as its driver knows them. Owned by the client's thread. */
 final class TaskRuns {
     private static final System.Logger LOG = System.getLogger(TaskRuns.class.getName());
     private static final int RUN_DIGITS = 10;
@@ -17,6 +24,7 @@ final class TaskRuns {
     private final ClientParts parts;
     private final String driverName;
     private final String prefix;
+    private @Nullable Future<?> fetching;
 
     TaskRuns(ClientParts parts, AllocationId allocation, Task task) {
         this.parts = parts;
@@ -38,7 +46,7 @@ final class TaskRuns {
     }
 
     /** Lets the driver forget the runs up to {@code lastNumber}, and ends those that still run. Blocks. */
-    void remove(int lastNumber) throws DriverFault {
+    private void remove(int lastNumber) throws DriverFault {
         if (lastNumber == 0) {
             return;
         }
@@ -51,26 +59,62 @@ final class TaskRuns {
         }
     }
 
-    /** Kills and removes runs that no allocation needs: nobody else would ever do it. */
-    static void removeOthers(Collection<TaskDriver> drivers, Predicate<String> isNeeded) {
-        for (TaskDriver driver : drivers) {
-            try {
-                for (Map.Entry<String, String> run : driver.handles().entrySet()) {
-                    if (!isNeeded.test(run.getKey())) {
-                        LOG.log(Level.INFO, "{0} is removed, since no allocation needs it", run.getKey());
-                        DriverSet.end(driver.attach(run.getValue()));
-                    }
-                }
-            } catch (DriverFault e) {
-                Level level = driver.status().detected() ? Level.WARNING : Level.DEBUG;
-                LOG.log(level, "tasks without an allocation may still run in the driver " + driver.name(), e);
-            }
+    /**
+     * Lets a worker remove the earlier runs, fetch what this one needs, and start it.
+     *
+     * @param events receives the driver's messages, on the client's thread
+     */
+    void start(int number, Callable<TaskLaunch> launch, Consumer<String> events, Outcome<RunningTask> then) {
+        FutureTask<TaskLaunch> fetch = new FutureTask<>(() -> {
+            remove(number - 1); // A start that seemed to fail may have succeeded after all.
+            TaskLaunch fetched = launch.call();
+            parts.driver(driverName).fetch(fetched, event -> parts.loop().execute(() -> events.accept(event)));
+            return fetched;
+        });
+        fetching = fetch;
+        call(() -> parts.driver(driverName).start(resultOf(fetch)), (started, fault) -> {
+            fetching = null;
+            then.accept(started, fault);
+        });
+    }
+
+    private static TaskLaunch resultOf(FutureTask<TaskLaunch> fetch) throws Exception {
+        fetch.run();
+        try {
+            return fetch.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
         }
+    }
+
+    /** Makes a {@link #start} fail at once, unless the driver has begun to start the task. */
+    @SuppressWarnings("Interruption") // Drivers that use a service expect it.
+    void abandonStart() {
+        TaskDriver driver = parts.machine().drivers().get(driverName);
+        if (fetching != null && driver != null && driver.usesService()) {
+            fetching.cancel(true);
+        }
+    }
+
+    /** Lets a worker call the driver. */
+    <T> void call(Callable<T> work, Outcome<T> then) {
+        parts.offload(parts.machine().workersOf(driverName), work, then);
+    }
+
+    /** Lets a worker kill a run. */
+    void killLater(RunningTask run) {
+        parts.machine().workersOf(driverName).execute(() -> {
+            try {
+                run.kill();
+            } catch (DriverFault e) {
+                LOG.log(Level.WARNING, run.handle() + " could not be killed", e);
+            }
+        });
     }
 
     /** Lets a worker {@link #remove} them. */
     void removeLater(int lastNumber) {
-        parts.workers().execute(() -> {
+        parts.machine().workersOf(driverName).execute(() -> {
             try {
                 remove(lastNumber);
             } catch (DriverFault e) {

@@ -90,22 +90,21 @@ final class DriverSections {
 
     /** Sets an option that stands in the setting {@code name} of {@code section}, if the driver accepts it. */
     private void set(ConfigSection section, String name, String driver, String written, String value) {
-        String option = written;
         if (installed.get(driver) instanceof DriverValidator validator) {
             List<String> known =
                     validator.options().stream().map(DriverOption::name).toList();
-            if (written.equals("volumes.enabled") && !known.contains(written) && known.contains("allow_host_volumes")) {
-                option = "allow_host_volumes";
-            }
-            if (!known.contains(option)) {
-                NomadSettings.judgeDriverOption(section, name, driver, Map.entry(option, value), known);
+            DriverOption declared = validator.options().stream()
+                    .filter(candidate -> candidate.matches(written))
+                    .findFirst()
+                    .orElse(null);
+            if (declared == null) {
+                NomadSettings.judgeDriverOption(section, name, driver, Map.entry(written, value), known);
                 return;
             }
-            DriverOption declared = validator.options().get(known.indexOf(option));
             if (!declared.accepts().test(value)) {
                 section.problem(name, "has " + written + " = \"" + value + "\"; it must be " + declared.expected());
             }
         }
-        options.computeIfAbsent(driver, absent -> new TreeMap<>()).put(option, value);
+        options.computeIfAbsent(driver, absent -> new TreeMap<>()).put(written, value);
     }
 }

@@ -4,7 +4,6 @@ import dev.steppe.hcl.NearestName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -145,21 +144,13 @@ final class NomadSettings {
             "qemu",
             "image_paths args_allowlist emulators_allowlist",
             "docker",
-            "auth.config auth.helper auth.helper_soft_fail tls.cert tls.key tls.ca gc.image gc.image_delay"
-                    + " gc.container gc.dangling_containers volumes.enabled volumes.selinuxlabel allow_caps"
-                    + " allow_runtimes extra_labels logging infra_image infra_image_pull_timeout"
-                    + " image_pull_timeout pull_activity_timeout pids_limit disable_log_collection"
-                    + " container_exists_attempts oom_score_adj nvidia_runtime windows_allow_insecure_container_admin",
+            "auth.helper_soft_fail tls.cert tls.key tls.ca gc.dangling_containers.creation_grace infra_image"
+                    + " infra_image_pull_timeout disable_log_collection container_exists_attempts nvidia_runtime"
+                    + " windows_allow_insecure_container_admin",
             "podman",
-            "auth.config auth.helper gc.container recover_stopped socket socket_path disable_log_collection"
-                    + " extra_labels logging client_http_timeout dns_servers volumes.enabled"
-                    + " volumes.selinuxlabel networking");
+            "recover_stopped disable_log_collection client_http_timeout networking");
 
-    /** What a container of Nomad's may have unless the operator lists less. */
-    private static final List<String> DEFAULT_CAPABILITIES = words("audit_write chown dac_override fowner fsetid kill"
-            + " mknod net_bind_service setfcap setgid setpcap setuid sys_chroot");
-
-    private static final List<String> PLUGINS = words("podman qemu nvidia nvidia-gpu containerd-driver exec2 virt lxc"
+    private static final List<String> PLUGINS = words("qemu nvidia nvidia-gpu containerd-driver exec2 virt lxc"
             + " rkt singularity firecracker-task-driver pot iis win_iis nspawn usb");
 
     private NomadSettings() {}
@@ -217,21 +208,14 @@ final class NomadSettings {
             List<String> names = new ArrayList<>(known);
             names.addAll(nomads);
             section.problem(name, "has no option " + key + NearestName.advice(key, names, "remove it"));
-        } else if (restricts(driver, key, option.getValue())) {
+        } else if (restricts(key, option.getValue())) {
             section.problem(name, "has " + key + ", a restriction that " + driver + " does not enforce: remove it");
         } else {
             section.warn(name, "has " + key + ", which is ignored: " + driver + " has no such option in Steppe");
         }
     }
 
-    private static boolean restricts(String driver, String option, String value) {
-        if (option.equals("allow_caps") && driver.equals("docker")) {
-            List<String> allowed = List.of(value.toLowerCase(Locale.ROOT)
-                    .replace("cap_", "")
-                    .replace(" ", "")
-                    .split(",", -1));
-            return !allowed.contains("all") && !allowed.containsAll(DEFAULT_CAPABILITIES);
-        }
+    private static boolean restricts(String option, String value) {
         return !value.isEmpty() && (option.startsWith("denied_host_") || option.endsWith("_allowlist"));
     }
 

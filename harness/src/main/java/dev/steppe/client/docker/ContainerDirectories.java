@@ -6,17 +6,22 @@ import dev.steppe.client.files.ConfinedDirectory;
 import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.Owner;
 import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The directories of a task that its container mounts. */
 final class ContainerDirectories {
     private static final int PRIVATE = 0700;
     private static final int OPEN = 0777;
-    private static final int ID_MAX_DIGITS = 9;
+    /** Belongs to the client's user. */
+    private static final Path SELF = Path.of("/proc/self/task");
 
     private ContainerDirectories() {}
 
@@ -29,9 +34,8 @@ final class ContainerDirectories {
         if (((int) Files.getAttribute(own.task(), "unix:mode") & OPEN) == PRIVATE) {
             return; // From then on the content is not the client's alone.
         }
-        String[] ids = launch.user().split(":", -1);
         boolean isRoot = Owner.of(own.task()).uid() == 0;
-        Owner owner = isRoot ? new Owner(id(ids[0]), ids.length > 1 ? id(ids[1]) : Owner.UNSET) : Owner.NONE;
+        Owner owner = isRoot ? ContainerUser.numbers(launch.user()) : Owner.NONE;
         Files.setAttribute(own.task(), "unix:mode", PRIVATE);
         for (Path directory : List.of(own.local(), own.secrets())) {
             if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
@@ -42,11 +46,51 @@ final class ContainerDirectories {
         owner.applyTo(own.task());
     }
 
-    private static int id(String text) {
-        boolean isNumber = !text.isEmpty()
-                && text.length() <= ID_MAX_DIGITS
-                && text.chars().allMatch(c -> c >= '0' && c <= '9');
-        return isNumber ? Integer.parseInt(text) : Owner.UNSET;
+    /**
+     * Gives the task's directory to {@code owner}, with the files in it that have the directory's owner. Follows no
+     * link and enters no mount. No container of the task may run meanwhile. Does nothing unless the client is root.
+     */
+    static void handOver(TaskLaunch launch, Owner owner) throws IOException {
+        Path task = launch.directories().task();
+        Owner before = Owner.of(task);
+        if (before.equals(owner) || Owner.of(SELF).uid() != 0) {
+            return;
+        }
+        ConfinedDirectory confined = ConfinedDirectory.of(task, path -> true);
+        Files.walkFileTree(task, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
+                    throws IOException {
+                boolean isOwn = directory.equals(task)
+                        || directory.equals(launch.directories().secrets())
+                        || !leadsOut(confined, task.relativize(directory));
+                return isOwn ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                return change(file);
+            }
+
+            /** The task's directory comes last, so that the next start finishes a change that was cut off. */
+            @Override
+            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
+                    throws IOException {
+                if (failure != null) {
+                    throw failure;
+                }
+                return change(directory);
+            }
+
+            private FileVisitResult change(Path file) throws IOException {
+                Owner current = Owner.of(file);
+                new Owner(
+                                current.uid() == before.uid() ? owner.uid() : Owner.UNSET,
+                                current.gid() == before.gid() ? owner.gid() : Owner.UNSET)
+                        .applyTo(file);
+                return FileVisitResult.CONTINUE;
+            }
+        });
     }
 
     /**

@@ -1,10 +1,9 @@
 package dev.steppe.client.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,61 +15,193 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A task as the engine's API describes a container.
- *
- * @param pull how the engine gets the image
- * @param body of the request that creates the container
+ * A task as the engine's API describes a container. Reads the options that both drivers have; {@link DockerOptions} and
+ * {@link PodmanOptions} add the others. Owned by one thread.
  */
-record ContainerSpec(ImagePull pull, Map<String, Object> body) {
-    private static final int PORT_MAX = 65_535;
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final long NANOS_PER_THOUSANDTH = 1_000_000;
+final class ContainerSpec {
+    /** Begins the labels by which log shippers and monitors know the containers of Nomad. */
+    static final String NOMAD_LABEL = "com.hashicorp.nomad.";
 
-    /** @param labels by which the driver finds the container again */
-    static ContainerSpec of(TaskLaunch launch, DriverContext context, Map<String, String> labels) throws DriverFault {
-        TaskOptions config = launch.config().unread();
-        ImagePull pull = ImagePull.of(config);
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("Image", config.text("image"));
-        put(body, "Entrypoint", config.texts("entrypoint"));
-        put(body, "Cmd", command(config));
-        put(body, "Hostname", config.text("hostname", ""));
-        put(body, "WorkingDir", config.text("work_dir", ""));
-        put(body, "User", launch.user());
-        body.put("OpenStdin", config.flag("interactive", false));
-        body.put(
+    static final long MIB = 1 << 20;
+    private static final int PORT_MAX = 65_535;
+    private static final long CFS_PERIOD_US = 100_000;
+    private static final long CFS_MIN_US = 1_000;
+    private static final long CFS_PERIOD_MAX_US = 1_000_000;
+    private static final long OOM_SCORE_MAX = 1_000;
+
+    private final TaskLaunch launch;
+    private final TaskOptions config;
+    private final EngineSettings settings;
+    private final ContainerRights rights;
+    private final ImageSource image;
+    private final Map<String, Object> body = new LinkedHashMap<>();
+    private final Map<String, Object> host = new LinkedHashMap<>();
+    private final Map<String, String> labels = new TreeMap<>();
+    private final List<String> binds = new ArrayList<>();
+    private final List<Map<String, Object>> mounts = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    ContainerSpec(TaskLaunch launch, EngineSettings settings) throws DriverFault {
+        this.launch = launch;
+        this.settings = settings;
+        config = launch.config().unread();
+        rights = new ContainerRights(settings, launch.directories().task());
+        image = ImageSource.of(config, settings);
+        body.put("Image", image.name());
+        body.put("Labels", labels);
+        body.put("HostConfig", host);
+        host.put("Binds", binds);
+        host.put("Mounts", mounts);
+        readProcess();
+        readLabels();
+        readDirectories();
+        readLimits();
+        readRights();
+        readNetwork();
+        readPorts();
+    }
+
+    TaskLaunch launch() {
+        return launch;
+    }
+
+    /** The task's options, which know what has been read. */
+    TaskOptions config() {
+        return config;
+    }
+
+    EngineSettings settings() {
+        return settings;
+    }
+
+    ContainerRights rights() {
+        return rights;
+    }
+
+    ImageSource image() {
+        return image;
+    }
+
+    /** Of the request that creates the container. */
+    Map<String, Object> body() {
+        return body;
+    }
+
+    /** One for each option that will not work as written. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /** Sets a field of the container, unless the value is empty or zero. */
+    void set(String field, Object value) {
+        put(body, field, value);
+    }
+
+    /** The same for a field of its {@code HostConfig}. */
+    void setHost(String field, Object value) {
+        put(host, field, value);
+    }
+
+    static void put(Map<String, Object> object, String field, Object value) {
+        if (!List.of("", 0L, List.of(), Map.of()).contains(value)) {
+            object.put(field, value);
+        }
+    }
+
+    void addLabels(Map<String, String> more) {
+        labels.putAll(more);
+    }
+
+    void addMount(Map<String, Object> mount) {
+        mounts.add(mount);
+    }
+
+    /** Accepts an option with a warning. */
+    void ignore(String option, String reason) throws DriverFault {
+        if (!List.of("", "false", "0").contains(config.text(option, ""))) {
+            warnings.add(option + " has no effect: " + reason);
+        }
+    }
+
+    private void readProcess() throws DriverFault {
+        List<String> command = new ArrayList<>(config.texts("args"));
+        String program = config.text("command", "");
+        if (!program.isEmpty()) {
+            command.add(0, program);
+        }
+        set("Cmd", command);
+        set("Entrypoint", textOrTexts("entrypoint"));
+        set("Hostname", config.text("hostname", ""));
+        set("User", launch.user());
+        set("Tty", config.flag("tty", false));
+        set(
                 "Env",
                 launch.env().entrySet().stream()
                         .map(variable -> variable.getKey() + "=" + variable.getValue())
                         .toList());
-        Map<String, String> allLabels = new TreeMap<>(config.textMap("labels"));
-        allLabels.putAll(labels);
-        body.put("Labels", allLabels);
-        Map<String, Object> host = host(launch, config, context);
-        Map<String, Object> ports = ports(launch, config);
-        if (!ports.isEmpty()) {
-            Map<String, Object> exposed = new TreeMap<>();
-            ports.keySet().forEach(port -> exposed.put(port, Map.of()));
-            body.put("ExposedPorts", exposed);
-            host.put("PortBindings", ports);
+        setHost("Init", config.flag("init", false));
+    }
+
+    private List<String> textOrTexts(String option) throws DriverFault {
+        return config.values().get(option) instanceof String text && !text.isEmpty()
+                ? List.of(config.text(option))
+                : config.texts(option);
+    }
+
+    private void readLabels() throws DriverFault {
+        labels.putAll(config.textMap("labels"));
+        labels.putAll(settings.extraLabels(launch.env()));
+        labels.put(NOMAD_LABEL + "alloc_id", launch.allocationId());
+    }
+
+    private void readDirectories() throws DriverFault {
+        TaskLaunch.Directories directories = launch.directories();
+        String label = settings.value("volumes.selinuxlabel");
+        // Z would give the shared directory to this container alone.
+        bind(directories.shared().toString(), "/alloc", List.of(), label.isEmpty() ? "" : "z");
+        bind(directories.local().toString(), "/local", List.of(), label);
+        bind(directories.secrets().toString(), "/secrets", List.of(), label);
+        for (TaskLaunch.Mount mount : launch.mounts()) {
+            Map<String, Object> fields = new TreeMap<>();
+            fields.put("Type", "bind");
+            fields.put("Source", mount.source().toString());
+            fields.put("Target", Path.of("/").resolve(mount.destination()).toString());
+            fields.put("ReadOnly", mount.isReadOnly());
+            mounts.add(fields);
         }
-        body.put("HostConfig", host);
-        Map<String, Object> endpoint = endpoint(config);
-        if (!endpoint.isEmpty()) {
-            body.put("NetworkingConfig", Map.of("EndpointsConfig", Map.of(network(config), endpoint)));
+        setHost("ReadonlyRootfs", config.flag("readonly_rootfs", false));
+    }
+
+    /** Reads {@code volumes}, whose relative sources are paths of the task, or else names of the engine's volumes. */
+    void readVolumes(boolean areNamed) throws DriverFault {
+        for (String volume : config.texts("volumes")) {
+            String[] parts = volume.split(":", -1);
+            if (parts.length < 2 || parts.length > 3 || parts[0].isEmpty()) {
+                throw DriverFault.lasting(
+                        "the volume \"" + volume + "\" is malformed; write SOURCE:TARGET or SOURCE:TARGET:OPTIONS");
+            }
+            List<String> options = parts.length == 2 ? List.of() : List.of(parts[2].split(",", -1));
+            rights.checkVolumeOptions(options);
+            String source = areNamed && !parts[0].contains("/")
+                    ? rights.namedVolume(parts[0])
+                    : rights.hostPath(parts[0]).toString();
+            bind(source, parts[1], options, settings.value("volumes.selinuxlabel"));
         }
-        config.refuseRest("docker");
-        return new ContainerSpec(pull, body);
+    }
+
+    private void bind(String source, String target, List<String> options, String selinuxLabel) {
+        List<String> all = new ArrayList<>(options);
+        if (!selinuxLabel.isEmpty() && !all.contains("z") && !all.contains("Z")) {
+            all.add(selinuxLabel);
+        }
+        binds.add(source + ":" + target + (all.isEmpty() ? "" : ":" + String.join(",", all)));
     }
 
     /** The paths of the machine that the container mounts. */
     List<Path> sources() {
-        JsonNode host = JSON.valueToTree(body.get("HostConfig"));
         List<Path> sources = new ArrayList<>();
-        for (JsonNode bind : host.path("Binds")) {
-            sources.add(Path.of(bind.asText().substring(0, bind.asText().indexOf(':'))));
-        }
-        for (JsonNode mount : host.path("Mounts")) {
+        binds.forEach(bind -> sources.add(Path.of(bind.substring(0, bind.indexOf(':')))));
+        for (JsonNode mount : EngineClient.JSON.<JsonNode>valueToTree(mounts)) {
             if (mount.path("Type").asText().equals("bind")) {
                 sources.add(Path.of(mount.path("Source").asText()));
             }
@@ -78,73 +209,32 @@ record ContainerSpec(ImagePull pull, Map<String, Object> body) {
         return sources;
     }
 
-    /** The container's names and addresses in a network of the engine. */
-    private static Map<String, Object> endpoint(TaskOptions config) throws DriverFault {
-        Map<String, Object> addresses = new TreeMap<>();
-        put(addresses, "IPv4Address", config.text("ipv4_address", ""));
-        put(addresses, "IPv6Address", config.text("ipv6_address", ""));
-        Map<String, Object> endpoint = new TreeMap<>();
-        put(endpoint, "Aliases", config.texts("network_aliases"));
-        if (!addresses.isEmpty()) {
-            endpoint.put("IPAMConfig", addresses);
-        }
-        if (!endpoint.isEmpty() && List.of("bridge", "host", "none").contains(network(config))) {
-            throw DriverFault.lasting("network_aliases, ipv4_address and ipv6_address need a network that was created"
-                    + " in the engine; name it in network_mode");
-        }
-        return endpoint;
-    }
-
-    private static List<String> command(TaskOptions config) throws DriverFault {
-        List<String> command = new ArrayList<>();
-        String program = config.text("command", "");
-        if (!program.isEmpty()) {
-            command.add(program);
-        }
-        command.addAll(config.texts("args"));
-        return command;
-    }
-
-    private static void put(Map<String, Object> body, String name, Object value) {
-        if (!value.equals("") && !value.equals(List.of())) {
-            body.put(name, value);
-        }
-    }
-
-    private static Map<String, Object> host(TaskLaunch launch, TaskOptions config, DriverContext context)
-            throws DriverFault {
-        Map<String, Object> host = new LinkedHashMap<>();
-        host.put("Binds", binds(launch, config, context));
-        HostConfigOptions others = new HostConfigOptions(launch, config, context);
-        List<Map<String, Object>> mounts = new ArrayList<>(mounts(launch));
-        mounts.addAll(others.mounts());
-        put(host, "Mounts", mounts);
-        others.addTo(host);
-        host.put("NetworkMode", network(config));
-        put(host, "ExtraHosts", config.texts("extra_hosts"));
-        put(host, "CapDrop", config.texts("cap_drop"));
-        host.put("ReadonlyRootfs", config.flag("readonly_rootfs", false));
-        host.put("Init", config.flag("init", false));
-        boolean isPrivileged = config.flag("privileged", false);
-        if (isPrivileged && !context.isSet("allow_privileged")) {
-            throw DriverFault.lasting("privileged containers are off on this node; its operator can allow them");
-        }
-        host.put("Privileged", isPrivileged);
-        var limits = launch.limits();
-        host.put("CpuShares", limits.cpuMhz());
-        if (limits.memoryMaxBytes() > 0) {
-            host.put("Memory", limits.memoryMaxBytes());
-        }
+    private void readLimits() throws DriverFault {
+        TaskLimits limits = launch.limits();
+        setHost("CpuShares", (long) limits.cpuMhz());
+        setHost("Memory", limits.memoryMaxBytes());
         if (limits.memoryMaxBytes() != limits.memoryBytes()) {
-            host.put("MemoryReservation", limits.memoryBytes());
+            setHost("MemoryReservation", limits.memoryBytes());
+        }
+        long periodUs = config.number("cpu_cfs_period");
+        if (periodUs != 0 && (periodUs < CFS_MIN_US || periodUs > CFS_PERIOD_MAX_US)) {
+            throw DriverFault.lasting("\"cpu_cfs_period\" in the task's config must be 1000 to 1000000 microseconds");
         }
         if (config.flag("cpu_hard_limit", false)) {
-            host.put("NanoCpus", limits.cpuThousandths() * NANOS_PER_THOUSANDTH);
+            periodUs = periodUs == 0 ? CFS_PERIOD_US : periodUs;
+            setHost("CpuPeriod", periodUs);
+            setHost("CpuQuota", Math.max(CFS_MIN_US, periodUs * limits.cpuThousandths() / 1_000));
         }
-        put(
-                host,
+        setHost(
                 "CpusetCpus",
                 String.join(",", limits.cores().stream().map(String::valueOf).toList()));
+        setHost("PidsLimit", rights.pidsLimit(config.number("pids_limit")));
+        setHost("Ulimits", ulimits());
+        long oomScore = Math.max(config.number("oom_score_adj"), settings.oomScoreAdjustment());
+        if (oomScore > OOM_SCORE_MAX) {
+            throw DriverFault.lasting("\"oom_score_adj\" in the task's config must be 0 to " + OOM_SCORE_MAX);
+        }
+        setHost("OomScoreAdj", oomScore);
         List<String> gpus = launch.devices().stream()
                 .filter(device -> device.group().startsWith("nvidia/gpu/"))
                 .flatMap(device -> device.ids().stream())
@@ -152,53 +242,77 @@ record ContainerSpec(ImagePull pull, Map<String, Object> body) {
         if (!gpus.isEmpty()) {
             Map<String, Object> request =
                     Map.of("Driver", "nvidia", "DeviceIDs", gpus, "Capabilities", List.of(List.of("gpu")));
-            host.put("DeviceRequests", List.of(request));
+            setHost("DeviceRequests", List.of(request));
         }
-        return host;
     }
 
-    /** The volumes of the group that the task mounts. */
-    private static List<Map<String, Object>> mounts(TaskLaunch launch) {
-        List<Map<String, Object>> mounts = new ArrayList<>();
-        for (TaskLaunch.Mount mount : launch.mounts()) {
-            Map<String, Object> one = new TreeMap<>();
-            one.put("Type", "bind");
-            one.put("Source", mount.source().toString());
-            one.put("Target", Path.of("/").resolve(mount.destination()).toString());
-            one.put("ReadOnly", mount.isReadOnly());
-            mounts.add(one);
+    /** {@code nofile = "2048:4096"}, or one number for both limits. */
+    private List<Map<String, Object>> ulimits() throws DriverFault {
+        List<Map<String, Object>> limits = new ArrayList<>();
+        for (Map.Entry<String, String> limit : config.textMap("ulimit").entrySet()) {
+            String[] values = limit.getValue().split(":", 2);
+            limits.add(Map.of(
+                    "Name", limit.getKey(), "Soft", ulimit(values[0]), "Hard", ulimit(values[values.length - 1])));
         }
-        return mounts;
+        return limits;
+    }
+
+    private static long ulimit(String text) throws DriverFault {
+        return text.equals("-1") || text.equals("unlimited") ? -1 : TaskOptions.whole("ulimit", text);
+    }
+
+    private void readRights() throws DriverFault {
+        boolean isPrivileged = config.flag("privileged", false);
+        if (isPrivileged && !settings.allowsPrivileged()) {
+            throw DriverFault.lasting("privileged containers are off on this node; its operator can allow them");
+        }
+        setHost("Privileged", isPrivileged);
+        setHost("CapAdd", rights.addedCapabilities(config.texts("cap_add")));
+        setHost("CapDrop", rights.droppedCapabilities(config.texts("cap_drop")));
+        setHost("Sysctls", config.textMap("sysctl"));
+        setHost("IpcMode", rights.namespaceMode("ipc_mode", config.text("ipc_mode", "")));
+    }
+
+    private void readNetwork() throws DriverFault {
+        String network = network(config);
+        setHost("NetworkMode", network);
+        setHost("ExtraHosts", config.texts("extra_hosts"));
+        if (network.equals("host") && !portMap(config).isEmpty()) {
+            warnings.add("port_map has no effect with the network_mode host");
+        }
+        Map<String, Object> addresses = new TreeMap<>();
+        put(addresses, "IPv4Address", config.text("ipv4_address", ""));
+        put(addresses, "IPv6Address", config.text("ipv6_address", ""));
+        Map<String, Object> endpoint = new TreeMap<>();
+        put(endpoint, "Aliases", config.texts("network_aliases"));
+        put(endpoint, "IPAMConfig", addresses);
+        if (!endpoint.isEmpty() && List.of("bridge", "host", "none").contains(network)) {
+            throw DriverFault.lasting("network_aliases, ipv4_address and ipv6_address need a network that was created"
+                    + " in the engine; name it in network_mode");
+        } else if (!endpoint.isEmpty()) {
+            set("NetworkingConfig", Map.of("EndpointsConfig", Map.of(network, endpoint)));
+        }
     }
 
     /** The network that a task names; {@code bridge} if none. */
     static String network(TaskOptions config) throws DriverFault {
         String network = config.text("network_mode", "bridge");
-        if (network.startsWith("container:")) {
+        if (network.startsWith("container:") || network.startsWith("ns:")) {
             throw DriverFault.lasting(
-                    "a container cannot join the network \"" + network + "\" of another one; use bridge" + " or host");
+                    "a container cannot join the network \"" + network + "\" of another one; use bridge or host");
         }
         return network;
     }
 
-    /**
-     * The task's directories, and what the job mounts: paths of its own, and others only if the operator allows them.
-     */
-    private static List<String> binds(TaskLaunch launch, TaskOptions config, DriverContext context) throws DriverFault {
-        TaskLaunch.Directories directories = launch.directories();
-        List<String> binds = new ArrayList<>();
-        binds.add(directories.shared() + ":/alloc");
-        binds.add(directories.local() + ":/local");
-        binds.add(directories.secrets() + ":/secrets");
-        for (String volume : config.texts("volumes")) {
-            int colon = volume.indexOf(':');
-            String source = colon < 0 ? "" : volume.substring(0, colon);
-            if (source.isEmpty()) {
-                throw DriverFault.lasting("the volume \"" + volume + "\" is malformed; write SOURCE:TARGET");
-            }
-            binds.add(HostConfigOptions.hostPath(launch, context, source) + volume.substring(colon));
-        }
-        return binds;
+    /** Sets the resolver: each list of the task that is not empty replaces that of its group. */
+    void setDns(List<String> servers, List<String> searches, List<String> options) throws DriverFault {
+        // Podman refuses a resolver for a container without a network of its own.
+        boolean hasNone = network(config).equals("none") || network(config).startsWith(PodmanOptions.TASK_NETWORK);
+        TaskLaunch.Dns group = hasNone ? TaskLaunch.Dns.NONE : launch.dns();
+        List<String> defaults = hasNone || !group.servers().isEmpty() ? group.servers() : settings.list("dns_servers");
+        setHost("Dns", servers.isEmpty() ? defaults : servers);
+        setHost("DnsSearch", searches.isEmpty() ? group.searches() : searches);
+        setHost("DnsOptions", options.isEmpty() ? group.options() : options);
     }
 
     /** The ports inside the container by label. Leaves out values whose {@code ${…}} is not replaced yet. */
@@ -222,14 +336,15 @@ record ContainerSpec(ImagePull pull, Map<String, Object> body) {
     }
 
     /** The ports that the job publishes by their labels, for both protocols. */
-    private static Map<String, Object> ports(TaskLaunch launch, TaskOptions config) throws DriverFault {
+    private void readPorts() throws DriverFault {
         Map<String, String> mapped = config.textMap("port_map");
-        Set<String> labels = new TreeSet<>(config.texts("ports"));
-        labels.addAll(mapped.keySet());
+        Set<String> published = new TreeSet<>(config.texts("ports"));
+        published.addAll(mapped.keySet());
         Map<String, List<Map<String, String>>> bindings = new TreeMap<>();
-        for (String label : labels) {
+        Map<String, Object> exposed = new TreeMap<>();
+        for (String label : published) {
             TaskLaunch.Port port = launch.ports().stream()
-                    .filter(one -> one.label().equals(label))
+                    .filter(candidate -> candidate.label().equals(label))
                     .findFirst()
                     .orElseThrow(() -> DriverFault.lasting(
                             "the task publishes the port \"" + label + "\", which its group does not have"));
@@ -237,10 +352,12 @@ record ContainerSpec(ImagePull pull, Map<String, Object> body) {
             String mapping = mapped.get(label);
             int inside = mapping == null ? port.to() : mappedPort(mapping);
             for (String protocol : List.of("/tcp", "/udp")) {
+                exposed.put(inside + protocol, Map.of());
                 bindings.computeIfAbsent(inside + protocol, key -> new ArrayList<>())
                         .add(address);
             }
         }
-        return new TreeMap<>(bindings);
+        set("ExposedPorts", exposed);
+        setHost("PortBindings", bindings);
     }
 }

@@ -11,6 +11,7 @@ import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.SignalName;
 import dev.steppe.client.driver.TaskExit;
 import dev.steppe.client.driver.TaskStats;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.Map;
@@ -25,19 +26,19 @@ final class ContainerTask implements RunningTask {
     private final EngineClient engine;
     private final String id;
     private final CompletableFuture<TaskExit> exit;
-    private final Runnable forget;
+    private final Closeable removal;
 
     /**
      * A container that was started.
      *
      * @param exit completed by the driver
-     * @param forget removes what the driver keeps of it
+     * @param removal removes the container, and what the driver keeps of it
      */
-    ContainerTask(EngineClient engine, String id, CompletableFuture<TaskExit> exit, Runnable forget) {
+    ContainerTask(EngineClient engine, String id, CompletableFuture<TaskExit> exit, Closeable removal) {
         this.engine = engine;
         this.id = id;
         this.exit = exit;
-        this.forget = forget;
+        this.removal = removal;
     }
 
     @Override
@@ -151,15 +152,10 @@ final class ContainerTask implements RunningTask {
     @Override
     public void remove() throws DriverFault {
         try {
-            engine.ask(Request.delete(path("?force=true&v=true")), ANSWER_MAX_MS);
-        } catch (Refused e) {
-            if (e.status() != HttpURLConnection.HTTP_NOT_FOUND) {
-                throw DriverFault.passing("the container " + id + " cannot be removed: " + e.getMessage());
-            }
+            removal.close();
         } catch (IOException e) {
             throw DriverFault.passing("the container " + id + " cannot be removed: " + e.getMessage());
         }
-        forget.run();
     }
 
     private String path(String rest) {

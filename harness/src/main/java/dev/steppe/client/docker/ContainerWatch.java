@@ -6,6 +6,7 @@ import dev.steppe.client.docker.EngineClient.Request;
 import dev.steppe.client.driver.LogLimits;
 import dev.steppe.client.driver.TaskExit;
 import dev.steppe.client.driver.TaskLaunch;
+import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
@@ -24,8 +25,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class ContainerWatch implements AutoCloseable {
     static final String RUN = "steppe.run";
-    static final String STDOUT = "steppe.stdout";
-    static final String STDERR = "steppe.stderr";
+    private static final String STDOUT = "steppe.stdout";
+    private static final String STDERR = "steppe.stderr";
     private static final String MAX_FILES = "steppe.max_files";
     private static final String MAX_FILE_BYTES = "steppe.max_file_bytes";
 
@@ -48,7 +49,7 @@ final class ContainerWatch implements AutoCloseable {
     }
 
     /** Where the output of a container goes. */
-    private record Target(Path stdout, Path stderr, LogLimits limits, Path position) {}
+    private record Target(Path stdout, Path stderr, LogLimits limits, Path position, boolean hasTerminal) {}
 
     /** The labels by which a container is followed, also by a later client. */
     static Map<String, String> labels(TaskLaunch launch) {
@@ -61,21 +62,31 @@ final class ContainerWatch implements AutoCloseable {
                 MAX_FILE_BYTES, Long.toString(files.logLimits().maxFileBytes()));
     }
 
-    /** The container as a task, followed from now on. It was started, and may have ended. */
-    ContainerTask follow(String id, JsonNode labels) {
+    /**
+     * The container as a task, followed from now on. It was started, and may have ended.
+     *
+     * @param removal removes the container from the engine
+     */
+    ContainerTask follow(JsonNode container, Closeable removal) {
+        String id = container.path("Id").asText();
+        JsonNode labels = container.at("/Config/Labels");
         Target target = new Target(
                 Path.of(labels.path(STDOUT).asText()),
                 Path.of(labels.path(STDERR).asText()),
                 new LogLimits(
                         labels.path(MAX_FILES).asInt(LogLimits.NONE.maxFiles()),
                         labels.path(MAX_FILE_BYTES).asLong(LogLimits.NONE.maxFileBytes())),
-                directory.resolve(labels.path(RUN).asText() + ".output"));
+                directory.resolve(labels.path(RUN).asText() + ".output"),
+                container.at("/Config/Tty").asBoolean());
         CompletableFuture<TaskExit> fresh = new CompletableFuture<>();
         CompletableFuture<TaskExit> known = exits.putIfAbsent(id, fresh);
         if (known == null) {
             ask(id, target, fresh);
         }
-        return new ContainerTask(engine, id, known == null ? fresh : known, () -> forget(id, target));
+        return new ContainerTask(engine, id, known == null ? fresh : known, () -> {
+            removal.close();
+            forget(id, target);
+        });
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // What follows ends in the task's exit, whatever happens.
@@ -84,8 +95,9 @@ final class ContainerWatch implements AutoCloseable {
             ContainerOutput output =
                     ContainerOutput.resume(target.stdout, target.stderr, target.limits, target.position);
             String query = "/logs?follow=true&stdout=true&stderr=true&timestamps=true&since=" + output.since();
-            CompletableFuture<Integer> copied =
-                    reader.read(engine.open(Request.get("/containers/" + id + query)), output);
+            CompletableFuture<Integer> copied = reader.read(
+                    engine.open(Request.get("/containers/" + id + query)),
+                    target.hasTerminal ? new TerminalOutput(output) : output);
             copied.whenComplete((status, fault) -> output.close());
             // Podman 4 uses a whole processor while it waits for any other condition.
             SocketChannel waiting = engine.open(Request.post("/containers/" + id + "/wait?condition=next-exit", null));

@@ -5,32 +5,49 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
-import java.net.StandardProtocolFamily;
 import java.net.URLEncoder;
-import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a container engine, with one connection for each request. Any thread. Paths carry no version of the API, since
- * no version is known to all engines.
+ * Calls a container engine, with one connection for each request. Any thread.
+ *
+ * <p>No version of the API is known to all engines, so each ping negotiates it: the engine's newest one, but not beyond
+ * {@link #API_MINOR} unless the engine has refused that.
  */
 final class EngineClient {
     static final ObjectMapper JSON = new ObjectMapper();
-    private static final int BUFFER_BYTES = 1 << 16;
-    private static final int ANSWER_MAX_BYTES = 64 << 20;
+    private static final System.Logger LOG = System.getLogger(EngineClient.class.getName());
+    /** Requests are written for version 1.44 of the API, and use nothing that 1.40 lacks. */
+    private static final int API_MINOR = 44;
+    /** Podman's own routes have versions of their own. */
+    private static final String LIBPOD_PREFIX = "/v3.0.0";
 
-    private final Path socket;
+    private static final int RESPONSE_MAX_BYTES = 64 << 20;
+    private static final long SEND_MAX_MS = 60_000;
+    private static final long PING_MAX_MS = 5_000;
+    /** After a ping has timed out, further pings fail at once for this long. */
+    private static final long PING_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    EngineClient(Path socket) {
+    private final Supplier<Path> socket;
+    private volatile @Nullable Identity identity;
+    /** The oldest version that the engine accepts; 0 until it has refused one. */
+    private volatile int oldestMinor;
+    /** When the latest ping timed out; null if the engine has responded since. */
+    private volatile @Nullable Long hungAtNanos;
+
+    /** @param socket looked for at each request, since an engine may be installed after the client has started */
+    EngineClient(Supplier<Path> socket) {
         this.socket = socket;
     }
 
@@ -51,7 +68,7 @@ final class EngineClient {
         }
     }
 
-    /** A request; {@code body} is written as JSON, and may be null. */
+    /** A request. A {@code body} that is a channel is sent as an archive, any other as JSON. */
     record Request(String method, String path, @Nullable Object body, Map<String, String> headers) {
         static Request get(String path) {
             return new Request("GET", path, null, Map.of());
@@ -66,100 +83,191 @@ final class EngineClient {
         }
     }
 
+    /**
+     * What the response to a ping says of the engine.
+     *
+     * @param version such as {@code 28.2.2}; empty if it does not say
+     * @param newestMinor of the API, 44 for 1.44; 0 if it does not say
+     */
+    record Identity(boolean isPodman, String version, int newestMinor) {}
+
     /** A value as part of an address. */
     static String encoded(String value) {
         return URLEncoder.encode(value, StandardCharsets.UTF_8);
     }
 
-    /** Connects and sends a request. The caller reads the answer and closes the channel. */
-    SocketChannel open(Request request) throws IOException {
-        SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-        try {
-            channel.connect(UnixDomainSocketAddress.of(socket));
-            byte[] body = request.body() == null ? new byte[0] : JSON.writeValueAsBytes(request.body());
-            StringBuilder head = new StringBuilder(request.method())
-                    .append(' ')
-                    .append(request.path())
-                    .append(" HTTP/1.1\r\nHost: engine\r\nContent-Type: application/json\r\nContent-Length: ")
-                    .append(body.length);
-            request.headers()
-                    .forEach((name, value) ->
-                            head.append("\r\n").append(name).append(": ").append(value));
-            head.append("\r\n\r\n");
-            ByteBuffer bytes = ByteBuffer.allocate(head.length() + body.length);
-            bytes.put(head.toString().getBytes(StandardCharsets.US_ASCII))
-                    .put(body)
-                    .flip();
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
+    /** Fails within seconds if the engine is absent or hangs. */
+    Identity ping() throws IOException {
+        Long hungAt = hungAtNanos;
+        if (hungAt != null && System.nanoTime() - hungAt < PING_PAUSE_NANOS) {
+            throw new IOException("the engine hangs");
+        }
+        identity = null;
+        ResponseDecoder response = new ResponseDecoder(bytes -> bytes.position(bytes.limit()));
+        try (EngineConnection connection = new EngineConnection(PING_MAX_MS, PING_MAX_MS)) {
+            connection.send(socket.get(), "", Request.get("/_ping"));
+            connection.receive(response);
+        } catch (SocketTimeoutException e) {
+            if (hungAt == null) {
+                LOG.log(Level.WARNING, "no containers start until the container engine responds: {0}", e.getMessage());
             }
-            return channel;
-        } catch (IOException e) {
-            channel.close();
+            hungAtNanos = System.nanoTime();
             throw e;
         }
+        hungAtNanos = null;
+        refuseFailure(response.status(), new byte[0]);
+        String product = response.headerValue("server").split(" ", 2)[0]; // docker/28.2.2 (linux)
+        boolean isPodman = !response.headerValue("libpod-api-version").isEmpty();
+        String version = isPodman || product.startsWith("docker/") ? product.substring(product.indexOf('/') + 1) : "";
+        Identity found = new Identity(isPodman, version, minor(response.headerValue("api-version")));
+        identity = found;
+        return found;
     }
 
-    /** The answer as JSON; missing if it is empty. Of a stream of values, the last. */
-    JsonNode ask(Request request, long silenceMaxMs) throws IOException {
-        return ask(request, silenceMaxMs, Long.MAX_VALUE);
+    /** The result of the latest ping if it succeeded, else of a new one. */
+    Identity identity() throws IOException {
+        Identity known = identity;
+        return known == null ? ping() : known;
     }
 
-    /** The same with a limit on the whole response. Past either limit, throws {@link SocketTimeoutException}. */
-    JsonNode ask(Request request, long silenceMaxMs, long totalMaxMs) throws IOException {
-        long startNanos = System.nanoTime();
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
-        ResponseDecoder decoder = new ResponseDecoder(bytes -> {
-            if (whole.size() + bytes.remaining() > ANSWER_MAX_BYTES) {
-                throw new IOException("the engine's answer has more than " + ANSWER_MAX_BYTES + " bytes");
+    private static int minor(String version) {
+        try {
+            return version.startsWith("1.") ? Integer.parseInt(version.substring(2)) : 0;
+        } catch (NumberFormatException unknown) {
+            return 0;
+        }
+    }
+
+    private String prefix(Request request) throws IOException {
+        if (request.path().startsWith("/libpod/")) {
+            return LIBPOD_PREFIX;
+        }
+        int minor = Math.min(identity().newestMinor(), Math.max(API_MINOR, oldestMinor));
+        return minor <= 0 ? "" : "/v1." + minor;
+    }
+
+    /** Connects and sends a request. The caller reads the response and closes the channel. */
+    SocketChannel open(Request request) throws IOException {
+        try (EngineConnection connection = new EngineConnection(SEND_MAX_MS, SEND_MAX_MS)) {
+            connection.send(socket.get(), prefix(request), request);
+            return connection.detach();
+        }
+    }
+
+    /** The response as JSON; missing if it is empty. */
+    JsonNode ask(Request request, long timeoutMs) throws IOException {
+        return parsed(download(request, timeoutMs));
+    }
+
+    /** The same, but missing if the engine does not have what the request names. */
+    JsonNode find(Request request, long timeoutMs) throws IOException {
+        try {
+            return ask(request, timeoutMs);
+        } catch (Refused e) {
+            if (e.status() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw e;
             }
-            byte[] part = new byte[bytes.remaining()];
-            bytes.get(part);
-            whole.writeBytes(part);
-        });
-        try (SocketChannel channel = open(request);
-                Selector selector = Selector.open()) {
-            channel.configureBlocking(false);
-            channel.register(selector, SelectionKey.OP_READ);
-            ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-            while (!decoder.isComplete()) {
-                long leftMs = totalMaxMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                if (leftMs <= 0 || selector.select(Math.min(silenceMaxMs, leftMs)) == 0) {
-                    throw new SocketTimeoutException(
-                            leftMs <= silenceMaxMs
-                                    ? "the engine has not finished within " + totalMaxMs + " ms"
-                                    : "the engine has not answered for " + silenceMaxMs + " ms");
-                }
-                selector.selectedKeys().clear();
-                int count = channel.read(buffer.clear());
-                if (count < 0) {
-                    decoder.end();
+            return MissingNode.getInstance();
+        }
+    }
+
+    /** The body of the response. */
+    byte[] download(Request request, long timeoutMs) throws IOException {
+        String prefix = prefix(request);
+        try {
+            return download(prefix, request, timeoutMs);
+        } catch (Refused e) {
+            if (e.status() != HttpURLConnection.HTTP_BAD_REQUEST) {
+                throw e;
+            }
+            // The engine may have dropped this version of the API, or was replaced by an older engine.
+            ping();
+            JsonNode versions = parsed(download("", Request.get("/version"), timeoutMs));
+            oldestMinor = minor(versions.path("MinAPIVersion").asText());
+            if (prefix(request).equals(prefix)) {
+                throw e;
+            }
+            return download(prefix(request), request, timeoutMs);
+        }
+    }
+
+    private byte[] download(String prefix, Request request, long timeoutMs) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        ResponseDecoder response = new ResponseDecoder(bytes -> append(bytes, body));
+        try (EngineConnection connection = new EngineConnection(timeoutMs, timeoutMs)) {
+            connection.send(socket.get(), prefix, request);
+            connection.receive(response);
+        }
+        refuseFailure(response.status(), body.toByteArray());
+        return body.toByteArray();
+    }
+
+    /** Passes on the messages of a long response, one on each line, and throws at one that reports an error. */
+    void stream(Request request, long silenceMaxMs, long totalMaxMs, Consumer<JsonNode> messages) throws IOException {
+        MessageLines lines = new MessageLines(messages);
+        ResponseDecoder response = new ResponseDecoder(lines);
+        try (EngineConnection connection = new EngineConnection(silenceMaxMs, totalMaxMs)) {
+            connection.send(socket.get(), prefix(request), request);
+            connection.receive(response);
+        }
+        lines.endLine();
+        refuseFailure(response.status(), lines.latest);
+    }
+
+    private static final class MessageLines implements ResponseDecoder.Body {
+        private final Consumer<JsonNode> messages;
+        private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+        private byte[] latest = {};
+
+        MessageLines(Consumer<JsonNode> messages) {
+            this.messages = messages;
+        }
+
+        @Override
+        public void accept(ByteBuffer bytes) throws IOException {
+            while (bytes.hasRemaining()) {
+                byte next = bytes.get();
+                if (next == '\n' || line.size() == RESPONSE_MAX_BYTES) {
+                    endLine();
                 } else {
-                    decoder.accept(buffer.flip());
+                    line.write(next);
                 }
             }
         }
-        return answer(decoder.status(), whole.toByteArray());
+
+        void endLine() throws IOException {
+            if (line.size() > 0) {
+                latest = line.toByteArray();
+                line.reset();
+                JsonNode message = parsed(latest);
+                String error = message.at("/errorDetail/message")
+                        .asText(message.path("error").asText());
+                if (!error.isEmpty()) {
+                    throw new Refused(HttpURLConnection.HTTP_OK, error);
+                }
+                messages.accept(message);
+            }
+        }
     }
 
-    private static JsonNode answer(int status, byte[] body) throws IOException {
-        JsonNode last = MissingNode.getInstance();
-        String text = new String(body, StandardCharsets.UTF_8).strip();
-        if (text.startsWith("[")) {
-            last = JSON.readTree(text);
-        } else if (text.startsWith("{")) {
-            try (var values = JSON.readerFor(JsonNode.class).<JsonNode>readValues(text)) {
-                while (values.hasNextValue()) {
-                    last = values.nextValue();
-                }
-            }
+    private static void append(ByteBuffer bytes, ByteArrayOutputStream body) throws IOException {
+        if (body.size() + bytes.remaining() > RESPONSE_MAX_BYTES) {
+            throw new IOException("the engine's response has more than " + RESPONSE_MAX_BYTES + " bytes");
         }
-        // A pull fails in the middle of an answer that began well.
-        String error = last.isObject() ? last.path("error").asText("") : "";
-        if (status >= 400 || !error.isEmpty()) {
-            String message = last.isObject() ? last.path("message").asText(error) : text;
+        byte[] part = new byte[bytes.remaining()];
+        bytes.get(part);
+        body.writeBytes(part);
+    }
+
+    private static JsonNode parsed(byte[] body) throws IOException {
+        boolean isJson = body.length > 0 && (body[0] == '{' || body[0] == '[');
+        return isJson ? JSON.readTree(body) : MissingNode.getInstance();
+    }
+
+    private static void refuseFailure(int status, byte[] body) throws IOException {
+        if (status >= HttpURLConnection.HTTP_BAD_REQUEST) {
+            String message = parsed(body).path("message").asText(new String(body, StandardCharsets.UTF_8).strip());
             throw new Refused(status, message.isEmpty() ? "the engine answered " + status : message);
         }
-        return last;
     }
 }

@@ -1,80 +1,98 @@
 package dev.steppe.client.docker;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.client.docker.EngineClient.Refused;
 import dev.steppe.client.docker.EngineClient.Request;
-import dev.steppe.client.driver.DriverFault;
-import dev.steppe.client.driver.TaskOptions;
-import dev.steppe.text.DurationText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.lang.System.Logger.Level;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/**
- * How the image of a task is pulled.
- *
- * @param image with its tag or digest; without either, an engine would pull all tags
- * @param isForced whether the task starts only after a successful pull
- * @param credentials for the image's registry; empty if none
- * @param isAuthOptional whether a refused pull is repeated without the credentials
- * @param timeoutMs of one whole pull; 0 = none, as long as the engine reports progress
- */
-record ImagePull(
-        String image, boolean isForced, SortedMap<String, String> credentials, boolean isAuthOptional, long timeoutMs) {
-    private static final long SILENCE_MAX_MS = 120_000;
+/** One pull of an image. Owned by the thread that runs it; an interrupt ends it. */
+final class ImagePull {
+    private static final System.Logger LOG = System.getLogger(ImagePull.class.getName());
+    /** A task keeps few events, so reports become rarer as a pull goes on. */
+    private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    static ImagePull of(TaskOptions config) throws DriverFault {
-        String image = config.text("image");
-        boolean isExact = image.contains("@") || image.indexOf(':', image.lastIndexOf('/') + 1) >= 0;
-        String timeout = config.text("image_pull_timeout", "0");
-        long timeoutNanos = DurationText.nanosOf(timeout);
-        if (timeoutNanos < 0) {
-            throw DriverFault.lasting(
-                    "\"image_pull_timeout\" in the task's config must be a duration such as 10m, not \"" + timeout
-                            + "\"");
-        }
-        return new ImagePull(
-                isExact ? image : image + ":latest",
-                config.flag("force_pull", false),
-                config.textMap("auth"),
-                config.flag("auth_soft_fail", false),
-                TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
-    }
+    private static final long REPORT_MAX_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long SILENCE_MAX_MS = TimeUnit.MINUTES.toMillis(2);
+    /** Podman's own route is silent while it copies a layer. */
+    private static final long LIBPOD_SILENCE_MAX_MS = TimeUnit.MINUTES.toMillis(30);
 
-    /** Whether the image is pulled even if the engine has one of that name. */
-    boolean isRepeated() {
-        return isForced || image.endsWith(":latest");
+    private final EngineClient engine;
+    private final EngineSettings settings;
+    private final ImageSource image;
+    private final Consumer<String> events;
+    private final PullProgress progress = new PullProgress();
+    private long reportedNanos = System.nanoTime();
+    private long reportIntervalNanos = FIRST_REPORT_NANOS;
+
+    ImagePull(EngineClient engine, EngineSettings settings, ImageSource image, Consumer<String> events) {
+        this.engine = engine;
+        this.settings = settings;
+        this.image = image;
+        this.events = events;
     }
 
     /** Blocks until the engine has the image. */
-    void run(EngineClient engine) throws IOException {
+    void run() throws IOException {
+        RegistryLogin login;
         try {
-            request(engine, credentials.isEmpty() ? Map.of() : Map.of("X-Registry-Auth", encodedCredentials()));
+            login = image.login().isEmpty() ? settings.logins().find(image.name()) : image.login();
+        } catch (ClosedByInterruptException e) {
+            throw e;
+        } catch (IOException e) {
+            pullAnonymously("the node's credentials are not available: " + e.getMessage());
+            return;
+        }
+        try {
+            request(login);
         } catch (Refused e) {
-            if (credentials.isEmpty() || !isAuthOptional) {
+            if (login.isEmpty() || !image.isAuthOptional()) {
                 throw e;
             }
-            request(engine, Map.of());
+            request(RegistryLogin.NONE);
         }
     }
 
-    private void request(EngineClient engine, Map<String, String> headers) throws IOException {
-        Request pull = new Request("POST", "/images/create?fromImage=" + EngineClient.encoded(image), null, headers);
-        if (timeoutMs == 0) {
-            engine.ask(pull, SILENCE_MAX_MS);
-        } else {
-            engine.ask(pull, timeoutMs, timeoutMs);
+    /** A broken helper must not keep public images from the node. */
+    private void pullAnonymously(String reason) throws IOException {
+        LOG.log(Level.WARNING, "{0} is pulled anonymously, since {1}", image.name(), reason);
+        try {
+            request(RegistryLogin.NONE);
+        } catch (Refused e) {
+            throw new IOException(e.getMessage() + "; " + reason, e);
         }
     }
 
-    private String encodedCredentials() throws IOException {
-        Map<String, String> registry = new TreeMap<>(credentials);
-        registry.put("serveraddress", registry.getOrDefault("server_address", ""));
-        registry.remove("server_address");
-        String json = EngineClient.JSON.writeValueAsString(registry);
-        return Base64.getUrlEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8));
+    private void request(RegistryLogin login) throws IOException {
+        String name = EngineClient.encoded(image.name());
+        boolean isStandard = image.verifiesTls() || !engine.identity().isPodman();
+        String path = isStandard
+                ? "/images/create?fromImage=" + name
+                : "/libpod/images/pull?tlsVerify=false&reference=" + name;
+        long silenceMaxMs = isStandard
+                ? settings.pullSilenceMaxMs(Math.max(SILENCE_MAX_MS, image.timeoutMs()))
+                : Math.max(LIBPOD_SILENCE_MAX_MS, image.timeoutMs());
+        try {
+            engine.stream(
+                    new Request("POST", path, null, login.headers()),
+                    silenceMaxMs,
+                    image.timeoutMs() == 0 ? Long.MAX_VALUE : image.timeoutMs(),
+                    this::report);
+        } catch (Refused e) {
+            throw new Refused(e.status(), login.redacted(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void report(JsonNode message) {
+        progress.accept(message);
+        long nowNanos = System.nanoTime();
+        if (nowNanos - reportedNanos >= reportIntervalNanos) {
+            reportedNanos = nowNanos;
+            reportIntervalNanos = Math.min(3 * reportIntervalNanos, REPORT_MAX_NANOS);
+            events.accept("Image pull progress: " + progress.summary());
+        }
     }
 }

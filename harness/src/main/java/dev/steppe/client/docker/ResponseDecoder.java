@@ -24,6 +24,9 @@ final class ResponseDecoder {
     interface Body {
         /** The next bytes; must be taken at once. */
         void accept(ByteBuffer bytes) throws IOException;
+
+        /** Called after the last chunk of a chunked body. */
+        default void end() throws IOException {}
     }
 
     private enum State {
@@ -47,6 +50,11 @@ final class ResponseDecoder {
     /** The status code; 0 before it has arrived. */
     int status() {
         return status;
+    }
+
+    /** The value of a header, both in lower case; empty if the response lacks it. */
+    String headerValue(String name) {
+        return headers.getOrDefault(name, "");
     }
 
     /** Whether the header has arrived as a whole. */
@@ -117,6 +125,9 @@ final class ResponseDecoder {
             case CHUNK_LENGTH -> {
                 leftBytes = number(text.split(";", 2)[0].strip(), 16);
                 state = leftBytes == 0 ? State.TRAILER : State.CHUNK;
+                if (leftBytes == 0) {
+                    body.end();
+                }
             }
             case CHUNK_END -> state = State.CHUNK_LENGTH;
             case TRAILER -> state = text.isEmpty() ? State.COMPLETE : State.TRAILER;

@@ -1,9 +1,9 @@
 /**
- * How does a client run containers? The driver {@code docker}, which speaks the Docker Engine API over a Unix socket;
- * Podman answers it as well.
+ * How does a client run containers? The drivers {@code docker} and {@code podman}, which speak the Docker Engine API
+ * over a Unix socket and differ in their options. They pull images, and remove those that they pulled.
  *
- * <p>The engine keeps the containers, so the driver needs few files of its own. One thread reads the output of all
- * containers and the engine's events.
+ * <p>The engine keeps the containers, so a driver needs few files of its own. One thread reads the output of all its
+ * containers.
  */
 @NullMarked
 package dev.steppe.client.docker;

@@ -8,6 +8,11 @@ import java.util.function.Predicate;
  * @param expected the values that it may have, as worded in messages: {@code true or false}
  */
 public record DriverOption(String name, String expected, Predicate<String> accepts) {
+    /** Whether this is the option {@code key}. A name that ends in {@code .*} stands for every key of that block. */
+    public boolean matches(String key) {
+        return name.endsWith(".*") ? key.startsWith(name.substring(0, name.length() - 1)) : key.equals(name);
+    }
+
     /** An option for {@link DriverContext#isSet}. */
     public static DriverOption flag(String name) {
         return new DriverOption(

@@ -2,6 +2,7 @@ package dev.steppe.client.driver;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Runs tasks of one kind. Implementations have a public constructor without parameters and are listed in
@@ -34,6 +35,14 @@ public interface TaskDriver extends AutoCloseable {
     default void prepareDirectories(TaskLaunch launch) throws DriverFault {}
 
     /**
+     * Gets what the task needs from elsewhere, such as its image. Called before each {@link #start}, and may block for
+     * long if the driver {@link #usesService}: an interrupt then ends it, because the task is stopped.
+     *
+     * @param events receives messages that become events of the task, on any thread
+     */
+    default void fetch(TaskLaunch launch, Consumer<String> events) throws DriverFault {}
+
+    /**
      * Starts a task. If a task with the same {@link TaskLaunch#runId} was started before, returns that task and starts
      * nothing, even if the task has ended since: a client that died may not know what it started.
      */
@@ -64,6 +73,19 @@ public interface TaskDriver extends AutoCloseable {
      */
     default Map<String, Integer> mappedPorts(TaskOptions config) throws DriverFault {
         return Map.of();
+    }
+
+    /**
+     * Whether the driver calls a service that may be slow or hang, such as a container engine. Each call then gets a
+     * thread of its own, and a starting client does not wait long for {@link #handles}.
+     */
+    default boolean usesService() {
+        return false;
+    }
+
+    /** How often the client removes the driver's tasks that no allocation needs; 0 = only when it starts. */
+    default long sweepIntervalMs() {
+        return 0;
     }
 
     /** Whether tasks get the {@link TaskLaunch#dns}. A job that sets it gets a warning if not. */

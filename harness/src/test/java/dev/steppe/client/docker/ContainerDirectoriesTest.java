@@ -49,7 +49,8 @@ final class ContainerDirectoriesTest {
     }
 
     private void check(String option, Object value) throws IOException, DriverFault {
-        ContainerSpec spec = ContainerSpec.of(launch(option, value), new DriverContext(task, Map.of()), Map.of());
+        ContainerSpec spec =
+                DockerOptions.read(launch(option, value), new EngineSettings(new DriverContext(task, Map.of())));
         ContainerDirectories.checkSources(task, spec.sources());
     }
 

@@ -42,7 +42,7 @@ final class ContainerSpecTest {
                 new TaskLaunch.Dns(List.of("192.0.2.1"), List.of("example.com"), List.of()));
         Map<String, String> options = new TreeMap<>();
         List.of(allowed).forEach(option -> options.put(option, "true"));
-        ContainerSpec spec = ContainerSpec.of(launch, new DriverContext(TASK, options), Map.of());
+        ContainerSpec spec = DockerOptions.read(launch, new EngineSettings(new DriverContext(TASK, options)));
         return spec.body();
     }
 
