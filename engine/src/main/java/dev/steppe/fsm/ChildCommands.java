@@ -165,14 +165,8 @@ final class ChildCommands {
     }
 
     private static boolean isAnyRunning(EntryTx entry, JobVersion parent) {
-        boolean[] isRunning = new boolean[1];
-        entry.state().forEachJob(row -> {
-            boolean isChild =
-                    row.spec().lineage().parentId().equals(parent.key().id())
-                            && row.key().namespace().equals(parent.key().namespace());
-            isRunning[0] |= isChild && entry.state().isUnderWay(row.key());
-        });
-        return isRunning[0];
+        return entry.state().childrenOf(parent.key()).stream()
+                .anyMatch(child -> entry.state().isUnderWay(child.key()));
     }
 
     private static JobKey keyOf(JobVersion parent, String suffix) {

@@ -249,7 +249,7 @@ final class PlanEffect {
         Allocation.Origin origin = shared.origin();
         Allocation row = new Allocation(
                 id,
-                new Allocation.Slot(plan.job(), group.name(), place.ordinal()),
+                new Allocation.Slot(current().key(), group.name(), place.ordinal()),
                 node.node().id(),
                 origin,
                 amount,

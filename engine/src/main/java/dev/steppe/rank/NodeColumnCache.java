@@ -87,9 +87,9 @@ final class NodeColumnCache {
         int at = ordinal << SHIFT;
         int row = ordinal & (ROWS - 1);
         copiedCount++;
-        int difference = replace(at + FREE_CPU, page.freeCpuMhz()[row])
-                | replace(at + FREE_MEMORY, page.freeMemoryMb()[row])
-                | replace(at + FREE_DISK, page.freeDiskMb()[row]);
+        int difference = replace(at + FREE_CPU, page.freeCpuMhz(row))
+                | replace(at + FREE_MEMORY, page.freeMemoryMb(row))
+                | replace(at + FREE_DISK, page.freeDiskMb(row));
         if (!isOnlyUsageNew) {
             difference |= replace(at + CAPACITY_CPU, page.capacityCpuMhz()[row])
                     | replace(at + CAPACITY_MEMORY, page.capacityMemoryMb()[row])

@@ -14,9 +14,12 @@ final class ChangedJobs {
 
     /** Removes the jobs and returns each once, in order. */
     List<JobKey> take() {
-        if (keys.size() > 1) {
-            keys.sort(null);
+        if (keys.size() <= 1) {
+            List<JobKey> few = keys.isEmpty() ? List.of() : List.of(keys.get(0));
+            keys.clear();
+            return few;
         }
+        keys.sort(null);
         List<JobKey> distinct = new ArrayList<>(keys.size());
         JobKey last = null;
         for (JobKey one : keys) {

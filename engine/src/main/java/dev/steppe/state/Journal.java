@@ -7,8 +7,6 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.page.Rows;
 import java.util.AbstractList;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.RandomAccess;
 import java.util.function.IntConsumer;
@@ -20,6 +18,8 @@ import java.util.function.ToLongFunction;
  * view has to read everything again. May include rows whose content did not change.
  */
 public final class Journal {
+    private static final long[] NO_IDS = {};
+
     private final long sinceIndex;
     private final int[] nodeOrdinals;
     private final List<JobKey> jobs;
@@ -45,18 +45,18 @@ public final class Journal {
         this.sinceIndex = sinceIndex;
         this.nodeOrdinals = nodeOrdinals;
         this.jobs = List.copyOf(jobs);
-        List<Allocation> rows = new ArrayList<>(allocations.length);
-        for (int ordinal : allocations) {
-            rows.add(state.allocations().at(ordinal));
+        Allocation[] rows = new Allocation[allocations.length];
+        for (int i = 0; i < rows.length; i++) {
+            rows[i] = state.allocations().at(allocations[i]);
         }
-        this.allocations = Collections.unmodifiableList(rows);
+        this.allocations = List.of(rows);
         this.evaluations = ids(evaluations, state.evaluations(), Evaluation::id);
         this.deployments = ids(deployments, state.deployments(), Deployment::id);
         this.keys = keys;
     }
 
     private static <T> long[] ids(int[] ordinals, Rows<T> rows, ToLongFunction<T> idOf) {
-        long[] ids = new long[ordinals.length];
+        long[] ids = ordinals.length == 0 ? NO_IDS : new long[ordinals.length];
         for (int i = 0; i < ids.length; i++) {
             ids[i] = idOf.applyAsLong(rows.at(ordinals[i]));
         }

@@ -19,6 +19,7 @@ import dev.steppe.state.page.NameIndex;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Page;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.table.ChildRows;
 import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.KeyValueRows;
 import dev.steppe.state.table.NodeColumns;
@@ -40,6 +41,8 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     abstract int jobOrdinal(JobKey key);
 
     abstract Rows<JobSlot> jobSlots();
+
+    abstract ChildRows childRows();
 
     abstract Rows<Allocation> allocations();
 
@@ -140,17 +143,17 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     @Override
     public final int freeCpuMhz(int nodeOrdinal) {
-        return nodeRows().pageOf(nodeOrdinal).freeCpuMhz()[Page.placeOf(nodeOrdinal)];
+        return nodeRows().pageOf(nodeOrdinal).freeCpuMhz(Page.placeOf(nodeOrdinal));
     }
 
     @Override
     public final int freeMemoryMb(int nodeOrdinal) {
-        return nodeRows().pageOf(nodeOrdinal).freeMemoryMb()[Page.placeOf(nodeOrdinal)];
+        return nodeRows().pageOf(nodeOrdinal).freeMemoryMb(Page.placeOf(nodeOrdinal));
     }
 
     @Override
     public final int freeDiskMb(int nodeOrdinal) {
-        return nodeRows().pageOf(nodeOrdinal).freeDiskMb()[Page.placeOf(nodeOrdinal)];
+        return nodeRows().pageOf(nodeOrdinal).freeDiskMb(Page.placeOf(nodeOrdinal));
     }
 
     /** Number of live allocations on the node. */
@@ -255,6 +258,11 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
             }
         }
         return from < run.rowCount() && allocations().at(run.at(from)).createIndex() <= toIndex;
+    }
+
+    /** The current versions of the jobs that name {@code parent}, which need not exist, in no defined order. */
+    public final List<JobVersion> childrenOf(JobKey parent) {
+        return childRows().of(parent, jobSlots());
     }
 
     /** Visits the current version of every job, ordered by key. Sorts all keys on each call: not for hot paths. */

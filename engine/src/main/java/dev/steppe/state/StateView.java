@@ -8,6 +8,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.state.page.PageCopies;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.table.ChildRows;
 import dev.steppe.state.table.JobIndex;
 import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.KeyValueRows;
@@ -29,6 +30,7 @@ public final class StateView extends StateReads {
     private final NodeRows nodeRows;
     private final JobIndex jobOrdinals;
     private final Rows<JobSlot> jobSlots;
+    private final ChildRows childRows;
     private final Rows<Allocation> allocations;
     private final Rows<Evaluation> evaluations;
     private final Rows<Deployment> deployments;
@@ -47,6 +49,7 @@ public final class StateView extends StateReads {
         nodeRows = tx.nodeRows();
         jobOrdinals = tx.jobOrdinals();
         jobSlots = tx.jobSlots();
+        childRows = tx.childRows();
         allocations = tx.allocations();
         evaluations = tx.evaluations();
         deployments = tx.deployments();
@@ -162,6 +165,11 @@ public final class StateView extends StateReads {
     @Override
     Rows<JobSlot> jobSlots() {
         return jobSlots;
+    }
+
+    @Override
+    ChildRows childRows() {
+        return childRows;
     }
 
     @Override

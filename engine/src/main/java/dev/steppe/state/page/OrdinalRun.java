@@ -36,9 +36,14 @@ public final class OrdinalRun {
         return place < 0 ? -place - 1 : place;
     }
 
+    /** Whether it has that row. O(log n). */
+    public boolean contains(int ordinal) {
+        return Arrays.binarySearch(ordinals, 0, rowCount, ordinal) >= 0;
+    }
+
     /** This run with {@code ordinal} appended. Amortised O(1). */
     public OrdinalRun with(int ordinal) {
-        int[] capacity = rowCount < ordinals.length ? ordinals : Arrays.copyOf(ordinals, Math.max(4, rowCount * 2));
+        int[] capacity = rowCount < ordinals.length ? ordinals : Arrays.copyOf(ordinals, Math.max(2, rowCount * 2));
         capacity[rowCount] = ordinal;
         return new OrdinalRun(capacity, rowCount + 1);
     }

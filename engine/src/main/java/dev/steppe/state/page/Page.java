@@ -6,6 +6,9 @@ import java.util.function.IntConsumer;
  * {@link #ROWS} rows, the unit of copy-on-write. Written only by the thread and in the batch that created it; immutable
  * once that batch has ended, and then any thread may read it.
  *
+ * <p>A page keeps the columns that change in chunks of {@link #CHUNK_ROWS} rows, and a copy shares each chunk until it
+ * writes there: a batch that changes one row copies an eighth of a page.
+ *
  * @param <P> the subclass itself
  */
 public abstract class Page<P extends Page<P>> {
@@ -15,10 +18,20 @@ public abstract class Page<P extends Page<P>> {
     /** Rows in a page. */
     public static final int ROWS = 1 << SHIFT;
 
+    /** log2 of {@link #CHUNK_ROWS}. */
+    protected static final int CHUNK_SHIFT = 5;
+
+    /** Rows of a chunk. */
+    protected static final int CHUNK_ROWS = 1 << CHUNK_SHIFT;
+
+    /** Chunks of a page. */
+    protected static final int CHUNKS = ROWS / CHUNK_ROWS;
+
     private static final int MASK = ROWS - 1;
 
     private final long batch;
     private final long[] written = new long[ROWS / Long.SIZE];
+    private int copiedBytes;
 
     /** An empty page that batch {@code batch} may write. */
     protected Page(long batch) {
@@ -28,8 +41,14 @@ public abstract class Page<P extends Page<P>> {
     /** A copy with equal rows that {@code newBatch} may write. */
     protected abstract P copy(long newBatch);
 
-    /** Bytes of the arrays that a copy duplicates; a reference counts as 4. */
-    protected abstract int arrayBytes();
+    /** Notes that this page has duplicated arrays of another one; a reference counts as 4 bytes. */
+    protected final void noteCopied(int arrayBytes) {
+        copiedBytes += arrayBytes;
+    }
+
+    final int copiedBytes() {
+        return copiedBytes;
+    }
 
     /** Page of the row {@code ordinal}. */
     public static int pageOf(int ordinal) {

@@ -42,20 +42,20 @@ public final class PageWriter<P extends Page<P>> {
     P own(int pageIndex) {
         P page = tree.find(pageIndex);
         if (page == null || !page.isOf(batch)) {
-            page = page == null ? newPage.apply(batch) : copy(page);
+            page = page == null ? newPage.apply(batch) : copy(page, pageIndex);
             tree = tree.with(pageIndex, page);
             noteTouched(pageIndex);
         }
         return page;
     }
 
-    private P copy(P page) {
+    private P copy(P page, int pageIndex) {
         copiedPageCount++;
-        copiedBytes += page.arrayBytes() + tree.pathBytes();
+        copiedBytes += tree.pathBytes(pageIndex);
         return page.copy(batch);
     }
 
-    /** Cost of copies so far. */
+    /** Cost of the copies in the batches that have ended. */
     public PageCopies copies() {
         return new PageCopies(copiedPageCount, copiedBytes);
     }
@@ -78,7 +78,10 @@ public final class PageWriter<P extends Page<P>> {
         int rowCount = 0;
         for (int i = 0; i < touchedCount; i++) {
             P page = touched(i);
-            rowCount += page == null ? 0 : page.writtenCount();
+            if (page != null) {
+                rowCount += page.writtenCount();
+                copiedBytes += page.copiedBytes();
+            }
         }
         int[] rows = new int[rowCount];
         int end = 0;

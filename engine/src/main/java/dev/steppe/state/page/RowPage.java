@@ -17,34 +17,52 @@ final class RowPage<T> extends Page<RowPage<T>> {
 
     long[] high;
     long[] low;
-    long[] hashes;
-
-    @Nullable
-    Object[] rows;
-
     final long[] open;
+
     /** One bit for each place with a row. */
     final long[] taken;
+
+    /** By chunk and slot. A chunk is created with its first row. */
+    private long[][] hashes;
+
+    private @Nullable Object[][] rows;
+
+    /** Slots of the chunks; {@link #ROWS} unless the page is packed. */
+    private int capacity = ROWS;
+
+    /** Slots that were ever written. */
+    private int usedCount;
+
+    /** Slots that older copies may read. Those behind them are written in place, even in shared arrays. */
+    private final int sharedCount;
+
+    /** One bit for each chunk that no other copy has. */
+    private int ownChunks;
 
     /** An empty page; {@code high} is set with its first row. */
     RowPage(long batch) {
         super(batch);
         high = NO_IDS;
         low = new long[ROWS];
-        hashes = new long[ROWS];
-        rows = new Object[ROWS];
+        hashes = new long[CHUNKS][];
+        rows = new Object[CHUNKS][];
         open = new long[ROWS / Long.SIZE];
         taken = new long[ROWS / Long.SIZE];
+        sharedCount = 0;
     }
 
     private RowPage(long batch, RowPage<T> from) {
         super(batch);
         high = from.high;
         low = from.low;
-        hashes = from.hashes.clone();
-        rows = from.rows.clone();
+        hashes = from.hashes;
+        rows = from.rows;
         open = from.open.clone();
         taken = from.taken.clone();
+        capacity = from.capacity;
+        usedCount = from.usedCount;
+        sharedCount = from.usedCount;
+        noteCopied(2 * ROWS / Byte.SIZE);
     }
 
     @Override
@@ -52,9 +70,47 @@ final class RowPage<T> extends Page<RowPage<T>> {
         return new RowPage<>(newBatch, this);
     }
 
-    @Override
-    protected int arrayBytes() {
-        return rows.length * (Long.BYTES + Integer.BYTES) + 2 * ROWS / Byte.SIZE;
+    /** The row in a slot that has one. */
+    @SuppressWarnings("unchecked") // only put() brings rows, and it accepts only rows of type T
+    @Nullable
+    T rowIn(int slot) {
+        return (T) rows[slot >> CHUNK_SHIFT][slot & (CHUNK_ROWS - 1)];
+    }
+
+    long hashIn(int slot) {
+        return hashes[slot >> CHUNK_SHIFT][slot & (CHUNK_ROWS - 1)];
+    }
+
+    private void write(int slot, @Nullable T row, long hash) {
+        int chunk = slot >> CHUNK_SHIFT;
+        if (slot == usedCount) {
+            usedCount++;
+            if (slot == chunk << CHUNK_SHIFT) {
+                hashes[chunk] = new long[CHUNK_ROWS];
+                rows[chunk] = new Object[CHUNK_ROWS];
+            }
+        } else if (slot < sharedCount && (ownChunks & 1 << chunk) == 0) {
+            ownListsOfChunks();
+            ownChunks |= 1 << chunk;
+            hashes[chunk] = hashes[chunk].clone();
+            rows[chunk] = rows[chunk].clone();
+            noteCopied(CHUNK_ROWS * (Long.BYTES + Integer.BYTES));
+        }
+        hashes[chunk][slot & (CHUNK_ROWS - 1)] = hash;
+        rows[chunk][slot & (CHUNK_ROWS - 1)] = row;
+    }
+
+    private void ownListsOfChunks() {
+        if (ownChunks == 0) {
+            hashes = hashes.clone();
+            rows = rows.clone();
+            noteCopied(2 * CHUNKS * Integer.BYTES);
+        }
+    }
+
+    /** Whether half of the slots are free, so that {@link #pack} is worthwhile. */
+    boolean isSparse() {
+        return rowCount() <= capacity / 2;
     }
 
     /** Slot of the row at {@code place}; -1 if there is no row. */
@@ -64,7 +120,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
         if ((taken[word] & bit) == 0) {
             return -1;
         }
-        return rows.length == ROWS ? place : rankOf(place);
+        return capacity == ROWS ? place : rankOf(place);
     }
 
     /** Number of rows before that place. */
@@ -79,12 +135,12 @@ final class RowPage<T> extends Page<RowPage<T>> {
 
     /** Number of slots with an id, from 0; in a page that still grows, the slots behind its end have none. */
     int slotCount() {
-        return rows.length == ROWS ? ROWS : rowCount();
+        return capacity == ROWS ? ROWS : rowCount();
     }
 
     /** Place of the row in {@code slot}; -1 if it was removed. */
     int placeOfSlot(int slot) {
-        if (rows.length == ROWS) {
+        if (capacity == ROWS) {
             return slotOf(slot);
         }
         return placeOfRow(slot);
@@ -118,9 +174,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
         long bit = 1L << place;
         taken[word] |= bit;
         open[word] = isOpen ? open[word] | bit : open[word] & ~bit;
-        int slot = slotOf(place);
-        rows[slot] = row;
-        hashes[slot] = hash;
+        write(slotOf(place), row, hash);
     }
 
     /** Removes the row at a place, which must exist. Its id keeps its slot until the page is packed. */
@@ -130,8 +184,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
         taken[place >> 6] &= ~(1L << place);
         open[place >> 6] &= ~(1L << place);
         if (slotCount == ROWS) {
-            rows[slot] = null;
-            hashes[slot] = 0;
+            write(slot, null, 0);
             return;
         }
         high = high.clone();
@@ -139,15 +192,15 @@ final class RowPage<T> extends Page<RowPage<T>> {
         for (int i = slot; i + 1 < slotCount; i++) {
             move(i + 1, i);
         }
-        rows[slotCount - 1] = null;
+        write(slotCount - 1, null, 0);
     }
 
-    /** Shrinks the arrays to the remaining rows; worthwhile when half of them are free. */
+    /** Shrinks the arrays to the remaining rows; only for a page that has been full. */
     void pack() {
         high = high.clone();
         low = low.clone();
         int count = 0;
-        boolean isWhole = rows.length == ROWS;
+        boolean isWhole = capacity == ROWS;
         for (int place = 0; isWhole && place < ROWS; place++) {
             if ((taken[place >> 6] & 1L << place) != 0) {
                 move(place, count++);
@@ -156,14 +209,19 @@ final class RowPage<T> extends Page<RowPage<T>> {
         count = isWhole ? count : rowCount();
         high = Arrays.copyOf(high, count);
         low = Arrays.copyOf(low, count);
-        hashes = Arrays.copyOf(hashes, count);
-        rows = Arrays.copyOf(rows, count);
+        capacity = count;
+        for (int slot = count; slot % CHUNK_ROWS != 0; slot++) {
+            write(slot, null, 0); // A moved row must not stay reachable from its former slot.
+        }
+        ownListsOfChunks();
+        int chunkCount = (count + CHUNK_ROWS - 1) >> CHUNK_SHIFT;
+        Arrays.fill(hashes, chunkCount, CHUNKS, null);
+        Arrays.fill(rows, chunkCount, CHUNKS, null);
     }
 
     private void move(int from, int to) {
         high[to] = high[from];
         low[to] = low[from];
-        hashes[to] = hashes[from];
-        rows[to] = rows[from];
+        write(to, rowIn(from), hashIn(from));
     }
 }

@@ -126,13 +126,12 @@ public final class RowTable<T> {
         if (page == null) {
             return kept;
         }
-        int count = page.rowCount();
-        if (count == 0) {
+        if (page.rowCount() == 0) {
             pages.drop(pageIndex);
             OrdinalRun rest = kept.without(pageIndex);
             return rest == null ? kept : rest;
         }
-        if (count <= page.rows.length / 2) {
+        if (page.isSparse()) {
             pages.own(pageIndex).pack();
         }
         return kept;

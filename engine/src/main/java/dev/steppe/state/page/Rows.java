@@ -78,18 +78,17 @@ public final class Rows<T> {
     }
 
     /** The row at {@code ordinal}; null if there is none. */
-    @SuppressWarnings("unchecked") // only RowTable writes rows, and it accepts only rows of type T
     public @Nullable T orNull(int ordinal) {
         RowPage<T> page = ordinal < 0 || ordinal >= ordinalCount ? null : tree.find(Page.pageOf(ordinal));
         int slot = page == null ? -1 : page.slotOf(Page.placeOf(ordinal));
-        return page == null || slot < 0 ? null : (T) page.rows[slot];
+        return page == null || slot < 0 ? null : page.rowIn(slot);
     }
 
     /** Hash that the row at {@code ordinal} was stored with; 0 if there is no row. */
     public long hashAt(int ordinal) {
         RowPage<T> page = tree.find(Page.pageOf(ordinal));
         int slot = page == null ? -1 : page.slotOf(Page.placeOf(ordinal));
-        return page == null || slot < 0 ? 0 : page.hashes[slot];
+        return page == null || slot < 0 ? 0 : page.hashIn(slot);
     }
 
     /**

@@ -2,10 +2,15 @@ package dev.steppe.state.table;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.page.OrdinalRun;
+import dev.steppe.state.page.Rows;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +122,29 @@ public record JobSlot(
         List<JobVersion> kept = withAll(rows, staged).history();
         rows.removeIf(one -> !kept.contains(one) && !isNeeded.test(one));
         return withAll(rows, staged);
+    }
+
+    /** Whether {@code row} has a higher number than the current version, or is of a later incarnation. */
+    public boolean isOlderThan(JobVersion row) {
+        JobVersion current = versions.get(0);
+        return isOfCurrentIncarnation(row)
+                ? row.version() > current.version()
+                : row.indexes().createIndex() > current.indexes().createIndex();
+    }
+
+    /** The versions that live allocations run. They are needed because updates compare specifications. */
+    public Set<JobVersion> runningVersions(Rows<Allocation> table) {
+        // Look-up only, never iterated; by identity, because comparing versions means comparing whole jobs.
+        Set<JobVersion> running = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int i = 0; i < allocations.rowCount(); i++) {
+            Allocation row = table.at(allocations.at(i));
+            Allocation.Origin origin = row.origin();
+            JobVersion version = row.isTerminal() ? null : version(origin.jobCreateIndex(), origin.jobVersion());
+            if (version != null) {
+                running.add(version);
+            }
+        }
+        return running;
     }
 
     /** The same with this version staged; null = none. */

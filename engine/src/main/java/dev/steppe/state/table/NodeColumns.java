@@ -28,11 +28,26 @@ public interface NodeColumns {
         /** Capacity less the resources of live allocations, MHz; negative if the capacity was reduced below them. */
         int[] freeCpuMhz();
 
+        /** One element of {@link #freeCpuMhz()}. Cheaper for few nodes: a page may have to assemble the column. */
+        default int freeCpuMhz(int place) {
+            return freeCpuMhz()[place];
+        }
+
         /** The same for memory, MiB. */
         int[] freeMemoryMb();
 
+        /** One element of {@link #freeMemoryMb()}. */
+        default int freeMemoryMb(int place) {
+            return freeMemoryMb()[place];
+        }
+
         /** The same for disk, MiB. */
         int[] freeDiskMb();
+
+        /** One element of {@link #freeDiskMb()}. */
+        default int freeDiskMb(int place) {
+            return freeDiskMb()[place];
+        }
 
         /** Capacity, MHz. */
         int[] capacityCpuMhz();

@@ -11,10 +11,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A page of nodes: free capacity and live allocations of each node, and its registration. */
 public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
-    private final int[] freeCpuMhz;
-    private final int[] freeMemoryMb;
-    private final int[] freeDiskMb;
-    private final OrdinalRun[] live;
+    private static final int CPU = 0;
+    private static final int MEMORY = 1;
+    private static final int DISK = 2;
+    private static final int AMOUNTS = 3;
+
+    /** By chunk: the free CPU, memory and disk of each node, side by side. */
+    private final int[][] free;
+
+    private final OrdinalRun[][] live;
+
+    /** One bit for each chunk that another page has as well. */
+    private int sharedChunks;
+
+    /** The free amounts as whole columns; assembled for the first reader that wants them so. */
+    private volatile int @Nullable [][] columns;
+
     /** Null as long as no allocation of this page is shutting down, which is the rule. */
     private OrdinalRun @Nullable [] shuttingDown;
 
@@ -24,20 +36,20 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
 
     NodePage(long batch) {
         super(batch);
-        freeCpuMhz = new int[ROWS];
-        freeMemoryMb = new int[ROWS];
-        freeDiskMb = new int[ROWS];
-        live = new OrdinalRun[ROWS];
+        free = new int[CHUNKS][CHUNK_ROWS * AMOUNTS];
+        live = new OrdinalRun[CHUNKS][CHUNK_ROWS];
         offers = new NodeOffers();
-        Arrays.fill(live, OrdinalRun.EMPTY);
+        for (OrdinalRun[] chunk : live) {
+            Arrays.fill(chunk, OrdinalRun.EMPTY);
+        }
     }
 
     private NodePage(long batch, NodePage from) {
         super(batch);
-        freeCpuMhz = from.freeCpuMhz.clone();
-        freeMemoryMb = from.freeMemoryMb.clone();
-        freeDiskMb = from.freeDiskMb.clone();
+        free = from.free.clone();
         live = from.live.clone();
+        sharedChunks = (1 << CHUNKS) - 1;
+        noteCopied(2 * CHUNKS * Integer.BYTES);
         shuttingDownCount = from.shuttingDownCount;
         shuttingDown = from.shuttingDown == null || shuttingDownCount == 0 ? null : from.shuttingDown.clone();
         offers = from.offers;
@@ -49,24 +61,70 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         return new NodePage(newBatch, this);
     }
 
-    @Override
-    protected int arrayBytes() {
-        return ROWS * 4 * Integer.BYTES;
+    private int free(int place, int amount) {
+        return free[place >> CHUNK_SHIFT][(place & (CHUNK_ROWS - 1)) * AMOUNTS + amount];
+    }
+
+    private void setUsage(int place, int freeCpuMhz, int freeMemoryMb, int freeDiskMb, OrdinalRun allocations) {
+        int chunk = place >> CHUNK_SHIFT;
+        if ((sharedChunks & 1 << chunk) != 0) {
+            sharedChunks &= ~(1 << chunk);
+            free[chunk] = free[chunk].clone();
+            live[chunk] = live[chunk].clone();
+            noteCopied(CHUNK_ROWS * (AMOUNTS + 1) * Integer.BYTES);
+        }
+        int row = place & (CHUNK_ROWS - 1);
+        free[chunk][row * AMOUNTS + CPU] = freeCpuMhz;
+        free[chunk][row * AMOUNTS + MEMORY] = freeMemoryMb;
+        free[chunk][row * AMOUNTS + DISK] = freeDiskMb;
+        live[chunk][row] = allocations;
+        if (columns != null) {
+            columns = null;
+        }
     }
 
     @Override
     public int[] freeCpuMhz() {
-        return freeCpuMhz;
+        return column(CPU);
+    }
+
+    @Override
+    public int freeCpuMhz(int place) {
+        return free(place, CPU);
     }
 
     @Override
     public int[] freeMemoryMb() {
-        return freeMemoryMb;
+        return column(MEMORY);
+    }
+
+    @Override
+    public int freeMemoryMb(int place) {
+        return free(place, MEMORY);
     }
 
     @Override
     public int[] freeDiskMb() {
-        return freeDiskMb;
+        return column(DISK);
+    }
+
+    @Override
+    public int freeDiskMb(int place) {
+        return free(place, DISK);
+    }
+
+    private int[] column(int wanted) {
+        int[][] assembled = columns;
+        if (assembled == null) {
+            assembled = new int[AMOUNTS][ROWS];
+            for (int amount = 0; amount < AMOUNTS; amount++) {
+                for (int place = 0; place < ROWS; place++) {
+                    assembled[amount][place] = free(place, amount);
+                }
+            }
+            columns = assembled;
+        }
+        return assembled[wanted];
     }
 
     @Override
@@ -109,7 +167,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     /** Row numbers of the live allocations, ascending. */
     @Override
     public OrdinalRun live(int place) {
-        return live[place];
+        return live[place >> CHUNK_SHIFT][place & (CHUNK_ROWS - 1)];
     }
 
     /** Row numbers of the allocations that are shutting down, ascending. */
@@ -132,10 +190,12 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     void put(int place, NodeRow row, int newClass, long hash) {
         Resources capacity = row.node().capacity();
         NodeOffers own = ownOffers();
-        freeCpuMhz[place] = CapacityArithmetic.resize(freeCpuMhz[place], own.capacityCpuMhz[place], capacity.cpuMhz());
-        freeMemoryMb[place] =
-                CapacityArithmetic.resize(freeMemoryMb[place], own.capacityMemoryMb[place], capacity.memoryMb());
-        freeDiskMb[place] = CapacityArithmetic.resize(freeDiskMb[place], own.capacityDiskMb[place], capacity.diskMb());
+        setUsage(
+                place,
+                CapacityArithmetic.resize(freeCpuMhz(place), own.capacityCpuMhz[place], capacity.cpuMhz()),
+                CapacityArithmetic.resize(freeMemoryMb(place), own.capacityMemoryMb[place], capacity.memoryMb()),
+                CapacityArithmetic.resize(freeDiskMb(place), own.capacityDiskMb[place], capacity.diskMb()),
+                live(place));
         own.put(place, row, newClass, hash);
     }
 
@@ -143,20 +203,19 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
      * Moves a node with all of its columns from another place to this one; {@code row} has the ordinal of this place.
      */
     void move(NodePage from, int fromPlace, int place, NodeRow row, long hash) {
-        freeCpuMhz[place] = from.freeCpuMhz[fromPlace];
-        freeMemoryMb[place] = from.freeMemoryMb[fromPlace];
-        freeDiskMb[place] = from.freeDiskMb[fromPlace];
-        live[place] = from.live[fromPlace];
+        setUsage(
+                place,
+                from.freeCpuMhz(fromPlace),
+                from.freeMemoryMb(fromPlace),
+                from.freeDiskMb(fromPlace),
+                from.live(fromPlace));
         moveShuttingDown(from.shuttingDown(fromPlace), place);
         ownOffers().put(place, row, from.offers.nodeClass[fromPlace], hash);
     }
 
     /** Removes the node at this place. */
     void clear(int place) {
-        freeCpuMhz[place] = 0;
-        freeMemoryMb[place] = 0;
-        freeDiskMb[place] = 0;
-        live[place] = OrdinalRun.EMPTY;
+        setUsage(place, 0, 0, 0, OrdinalRun.EMPTY);
         moveShuttingDown(OrdinalRun.EMPTY, place);
         ownOffers().clear(place);
     }
@@ -176,48 +235,51 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     }
 
     void take(int place, Resources amount, int allocation) {
-        freeCpuMhz[place] = CapacityArithmetic.take(freeCpuMhz[place], amount.cpuMhz());
-        freeMemoryMb[place] = CapacityArithmetic.take(freeMemoryMb[place], amount.memoryMb());
-        freeDiskMb[place] = CapacityArithmetic.take(freeDiskMb[place], amount.diskMb());
-        addLive(place, allocation);
+        setUsage(
+                place,
+                CapacityArithmetic.take(freeCpuMhz(place), amount.cpuMhz()),
+                CapacityArithmetic.take(freeMemoryMb(place), amount.memoryMb()),
+                CapacityArithmetic.take(freeDiskMb(place), amount.diskMb()),
+                liveWith(place, allocation));
     }
 
     /** Like {@link #take}, but free capacity may become negative: the node's capacity may have been reduced since. */
     void takeAgain(int place, Resources amount, int allocation) {
-        freeCpuMhz[place] = CapacityArithmetic.takeAgain(freeCpuMhz[place], amount.cpuMhz());
-        freeMemoryMb[place] = CapacityArithmetic.takeAgain(freeMemoryMb[place], amount.memoryMb());
-        freeDiskMb[place] = CapacityArithmetic.takeAgain(freeDiskMb[place], amount.diskMb());
-        addLive(place, allocation);
+        setUsage(
+                place,
+                CapacityArithmetic.takeAgain(freeCpuMhz(place), amount.cpuMhz()),
+                CapacityArithmetic.takeAgain(freeMemoryMb(place), amount.memoryMb()),
+                CapacityArithmetic.takeAgain(freeDiskMb(place), amount.diskMb()),
+                liveWith(place, allocation));
     }
 
-    private void addLive(int place, int allocation) {
-        OrdinalRun before = live[place];
+    private OrdinalRun liveWith(int place, int allocation) {
+        OrdinalRun before = live(place);
         int count = before.rowCount();
         if (count > 0 && before.at(count - 1) >= allocation) {
             throw Invariant.broken(
                     "an allocation came before one that is there: row, last row", allocation, before.at(count - 1));
         }
-        live[place] = before.with(allocation);
+        return before.with(allocation);
     }
 
     void giveBack(int place, Resources amount, int allocation) {
-        freeCpuMhz[place] =
-                CapacityArithmetic.giveBack(freeCpuMhz[place], amount.cpuMhz(), offers.capacityCpuMhz[place]);
-        freeMemoryMb[place] =
-                CapacityArithmetic.giveBack(freeMemoryMb[place], amount.memoryMb(), offers.capacityMemoryMb[place]);
-        freeDiskMb[place] =
-                CapacityArithmetic.giveBack(freeDiskMb[place], amount.diskMb(), offers.capacityDiskMb[place]);
-        OrdinalRun after = live[place].without(allocation);
+        OrdinalRun after = live(place).without(allocation);
         if (after == null) {
             throw Invariant.broken("an allocation that is not there gave back: row", allocation);
         }
-        live[place] = after;
+        setUsage(
+                place,
+                CapacityArithmetic.giveBack(freeCpuMhz(place), amount.cpuMhz(), offers.capacityCpuMhz[place]),
+                CapacityArithmetic.giveBack(freeMemoryMb(place), amount.memoryMb(), offers.capacityMemoryMb[place]),
+                CapacityArithmetic.giveBack(freeDiskMb(place), amount.diskMb(), offers.capacityDiskMb[place]),
+                after);
     }
 
     /** Notes that an allocation is shutting down; it has given back its amounts before. */
     void beginShutdown(int place, int allocation) {
         setShuttingDown(place, shuttingDown(place).including(allocation));
-        live[place] = live[place].renewed();
+        renewLive(place);
     }
 
     /** Notes that an allocation that was shutting down has ended. */
@@ -227,6 +289,15 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
             throw Invariant.broken("an allocation ended that was not shutting down: row", allocation);
         }
         setShuttingDown(place, after);
-        live[place] = live[place].renewed();
+        renewLive(place);
+    }
+
+    private void renewLive(int place) {
+        setUsage(
+                place,
+                freeCpuMhz(place),
+                freeMemoryMb(place),
+                freeDiskMb(place),
+                live(place).renewed());
     }
 }

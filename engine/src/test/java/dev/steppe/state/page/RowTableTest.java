@@ -81,11 +81,24 @@ final class RowTableTest {
         for (int ordinal : new int[] {900, 3, 4, 255, 900}) {
             table.replace(ordinal, rows.get(ordinal), 1, false);
         }
-        PageCopies two = table.copies();
-        assertEquals(2, two.pageCount());
         table.endBatch();
-        table.replace(300, rows.get(300), 1, false);
-        assertEquals(new PageCopies(1, two.bytes() / 2), table.copies().since(two));
+        assertEquals(2, table.copies().pageCount());
+    }
+
+    @Test
+    void copiesOneChunkForAReplacedRowAndNoneForANewRow() {
+        for (int i = 0; i < 1_000; i++) {
+            append(new Row(0, i, "a", false));
+        }
+        table.endBatch();
+        int ordinal = table.append(0, 1_000, rows.get(0), 1, false);
+        table.replace(ordinal, rows.get(1), 2, false);
+        table.endBatch();
+        PageCopies ofBitmaps = table.copies();
+        assertEquals(new PageCopies(1, 64), ofBitmaps);
+        table.replace(ordinal, rows.get(2), 3, false);
+        table.endBatch();
+        assertEquals(new PageCopies(1, 64 + 64 + 32 * 12), table.copies().since(ofBitmaps));
     }
 
     @Property(tries = 20, shrinking = ShrinkingMode.OFF)
@@ -154,7 +167,7 @@ final class RowTableTest {
         Rows<Row> left = table.rows();
         assertEquals(30 + 256, left.rowCount());
         assertEquals(31, left.pages().rowCount());
-        assertEquals(1, left.page(0).rows.length);
+        assertEquals(1, left.page(0).low.length);
         assertEquals(7, left.next(0));
         assertEquals(2_567, left.next(8));
         assertEquals(Rows.ABSENT, left.find(0, 9));

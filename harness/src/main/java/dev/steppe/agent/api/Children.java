@@ -1,17 +1,12 @@
 package dev.steppe.agent.api;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.state.StateView;
-import java.util.HashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The children of periodic and parameterized jobs in one state, counted when they are first asked for. For one thread.
- */
+/** Counts the children of periodic and parameterized jobs in one state. */
 public final class Children {
     private final StateView view;
-    private @Nullable Map<JobKey, Counts> byParent; // look-up only, never iterated
 
     /** Children of one job by status. */
     record Counts(int pending, int running, int dead) {
@@ -35,30 +30,10 @@ public final class Children {
         if (row == null || !row.spec().lineage().isParent()) {
             return Counts.NONE;
         }
-        Map<JobKey, Counts> counts = byParent;
-        if (counts == null) {
-            counts = count();
-            byParent = counts;
+        Counts counts = Counts.NONE;
+        for (JobVersion child : view.childrenOf(parent)) {
+            counts = counts.plus(JobProgress.of(view, child).status());
         }
-        return counts.getOrDefault(parent, Counts.NONE);
-    }
-
-    private Map<JobKey, Counts> count() {
-        Map<JobKey, Counts> counts = new HashMap<>();
-        view.forEachJob(row -> {
-            String parentId = row.spec().lineage().parentId();
-            if (!parentId.isEmpty()) {
-                counts.merge(
-                        new JobKey(row.key().namespace(), parentId),
-                        Counts.NONE.plus(JobProgress.of(view, row).status()),
-                        Children::sum);
-            }
-        });
         return counts;
-    }
-
-    private static Counts sum(Counts left, Counts right) {
-        return new Counts(
-                left.pending() + right.pending(), left.running() + right.running(), left.dead() + right.dead());
     }
 }

@@ -1,0 +1,58 @@
+package dev.steppe.state.table;
+
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.state.page.NameIndex;
+import dev.steppe.state.page.OrdinalRun;
+import dev.steppe.state.page.Rows;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The index from a parent to its children: the jobs whose current version names it, whether or not it exists. Derived
+ * from the jobs, so in neither hash nor snapshot. Immutable once its batch has ended.
+ */
+public final class ChildRows {
+    final NameIndex<JobKey> ordinals;
+    final Rows<Family> families;
+
+    /**
+     * The children of one parent.
+     *
+     * @param jobs row numbers in the job table; up to half of them are no longer children
+     */
+    record Family(OrdinalRun jobs, int childCount) {}
+
+    ChildRows(NameIndex<JobKey> ordinals, Rows<Family> families) {
+        this.ordinals = ordinals;
+        this.families = families;
+    }
+
+    /** The current versions of the children, given the jobs of the same state. O(children). */
+    public List<JobVersion> of(JobKey parent, Rows<JobSlot> jobs) {
+        int ordinal = ordinals.get(parent);
+        OrdinalRun run = ordinal == NameIndex.ABSENT
+                ? OrdinalRun.EMPTY
+                : families.at(ordinal).jobs();
+        List<JobVersion> children = new ArrayList<>();
+        for (int i = 0; i < run.rowCount(); i++) {
+            JobVersion child = childIn(jobs.orNull(run.at(i)), parent);
+            if (child != null) {
+                children.add(child);
+            }
+        }
+        return children;
+    }
+
+    /** The current version in {@code slot}, which is of the parent's namespace, if it is a child; null otherwise. */
+    static @Nullable JobVersion childIn(@Nullable JobSlot slot, JobKey parent) {
+        return slot != null && parentIdOf(slot).equals(parent.id()) ? slot.current() : null;
+    }
+
+    /** Empty if the job has no parent, or no version. */
+    static String parentIdOf(JobSlot slot) {
+        JobVersion current = slot.current();
+        return current == null ? "" : current.spec().lineage().parentId();
+    }
+}
