@@ -34,6 +34,9 @@ import org.agrona.concurrent.NanoClock;
  * Simulates the clients on the nodes of one region: they register, send heartbeats, start their allocations, and report
  * each as healthy or unhealthy after its minimum healthy time. Only the workloads are simulated; messages use a real
  * link. Owned by the thread that also runs its {@link GatewayClient}.
+ *
+ * <p>For demos and load, where thousands of nodes share one thread and one connection with servers on real time. It
+ * shows nothing about the real client, which runs in {@code sim.region}.
  */
 public final class SimulatedFleet implements Agent {
     /** Nodes in one registration. */
@@ -56,6 +59,8 @@ public final class SimulatedFleet implements Agent {
     /** Workloads whose status changes by itself. */
     private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::atMs));
 
+    private final List<SimulatedNode> simulatedNodes = new ArrayList<>();
+    private volatile boolean isReconsidering;
     private long syncMs;
     private int registeredCount;
     private int firstAnswerCount;
@@ -79,7 +84,7 @@ public final class SimulatedFleet implements Agent {
     public enum Behaviour {
         /** Runs until it is stopped, and becomes healthy. */
         RUNS,
-        /** Runs until it is stopped. It belongs to no deployment, so that nobody has to know its health. */
+        /** Runs until it is stopped, and reports no change of its health, which only deployments need. */
         RUNS_UNCHECKED,
         /** Runs until it is stopped, and is unhealthy. */
         IS_UNHEALTHY,
@@ -107,7 +112,7 @@ public final class SimulatedFleet implements Agent {
                 assignment -> failing.test(assignment) ? Behaviour.IS_UNHEALTHY : Behaviour.RUNS);
     }
 
-    /** {@code behaviour} is asked once for each allocation and version, when its client starts it. */
+    /** {@code behaviour} is called when a client starts an allocation or a version, and after {@link #reconsider}. */
     public SimulatedFleet(
             GatewayClient client,
             List<Node> nodes,
@@ -151,6 +156,10 @@ public final class SimulatedFleet implements Agent {
             watch(asking.remove());
             workCount++;
         }
+        if (isReconsidering) {
+            isReconsidering = false;
+            simulatedNodes.forEach(node -> node.workloads.values().forEach(this::decideBehaviour));
+        }
         workCount += report(nowMs);
         isUpToDate = firstAnswerCount == nodes.size() && unansweredCount == 0 && changed.isEmpty() && due.isEmpty();
         return workCount;
@@ -162,7 +171,13 @@ public final class SimulatedFleet implements Agent {
      */
     public void runAllocations(long newSyncMs) {
         syncMs = newSyncMs;
-        nodeIds.forEach(id -> asking.add(new SimulatedNode(id)));
+        nodeIds.forEach(id -> simulatedNodes.add(new SimulatedNode(id)));
+        asking.addAll(simulatedNodes);
+    }
+
+    /** Determines the behaviour of the running allocations anew, before the next report. For any thread. */
+    public void reconsider() {
+        isReconsidering = true;
     }
 
     /** Whether the servers know the status of all allocations that the nodes have been told to run. For any thread. */
@@ -252,13 +267,18 @@ public final class SimulatedFleet implements Agent {
     private void run(SimulatedNode node, Assignment assignment, long nowMs) {
         Workload running = node.workloads.get(assignment.id());
         if (running == null || running.assignment.jobVersion() != assignment.jobVersion()) {
-            Workload started = new Workload(node, assignment, nowMs, behaviour.apply(assignment));
+            Workload started = new Workload(node, assignment, nowMs);
             node.workloads.put(assignment.id(), started);
-            long changeMs = started.behaviour == Behaviour.ENDS ? RUN_MS : assignment.minHealthyTimeMs();
-            changed.add(started);
-            if (started.behaviour != Behaviour.RUNS_UNCHECKED) {
-                due.add(new Due(nowMs + changeMs, started));
-            }
+            decideBehaviour(started);
+        }
+    }
+
+    private void decideBehaviour(Workload workload) {
+        workload.behaviour = behaviour.apply(workload.assignment);
+        changed.add(workload);
+        if (workload.behaviour != Behaviour.RUNS_UNCHECKED) {
+            long changeMs = workload.behaviour == Behaviour.ENDS ? RUN_MS : workload.assignment.minHealthyTimeMs();
+            due.add(new Due(workload.startMs + changeMs, workload));
         }
     }
 
@@ -331,17 +351,16 @@ public final class SimulatedFleet implements Agent {
         private final SimulatedNode node;
         private final Assignment assignment;
         private final long startMs;
-        private final Behaviour behaviour;
+        private Behaviour behaviour = Behaviour.RUNS;
         private boolean stopped;
         private boolean isReporting;
         private Report reported;
         private Report next;
 
-        private Workload(SimulatedNode node, Assignment assignment, long startMs, Behaviour behaviour) {
+        private Workload(SimulatedNode node, Assignment assignment, long startMs) {
             this.node = node;
             this.assignment = assignment;
             this.startMs = startMs;
-            this.behaviour = behaviour;
             this.reported = new Report(assignment.id(), ClientStatus.PENDING, Health.UNKNOWN);
             this.next = reported;
         }
@@ -372,7 +391,7 @@ public final class SimulatedFleet implements Agent {
                 return new Report(assignment.id(), ClientStatus.COMPLETE, reported.health());
             }
             if (behaviour == Behaviour.RUNS_UNCHECKED || nowMs - startMs < assignment.minHealthyTimeMs()) {
-                return new Report(assignment.id(), ClientStatus.RUNNING, Health.UNKNOWN);
+                return new Report(assignment.id(), ClientStatus.RUNNING, reported.health());
             }
             boolean isHealthy = behaviour != Behaviour.IS_UNHEALTHY;
             return new Report(assignment.id(), ClientStatus.RUNNING, isHealthy ? Health.HEALTHY : Health.UNHEALTHY);

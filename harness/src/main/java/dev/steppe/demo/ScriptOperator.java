@@ -88,10 +88,10 @@ final class ScriptOperator {
 
     private void disturb(ScriptStep step, String region) throws OperatingFault {
         switch (step.verb()) {
-            case BREAK -> regions.clients(region).finds(step.operand(1), false);
-            case MEND -> regions.clients(region).mend();
-            case MUTE -> regions.clients(region).mute(true);
-            case UNMUTE -> regions.clients(region).mute(false);
+            case BREAK -> regions.health(region).breakRelease(step.operand(1));
+            case MEND -> regions.health(region).mend();
+            case MUTE -> regions.health(region).mute(true);
+            case UNMUTE -> regions.health(region).mute(false);
             case CUT -> regions.cut(region);
             case JOIN -> regions.join(region);
             case DOWN -> {

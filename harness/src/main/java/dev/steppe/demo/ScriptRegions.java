@@ -50,7 +50,7 @@ final class ScriptRegions implements AutoCloseable {
     private final EpochClock wallClock;
     private final AgentHost relay;
     private final Federation federation;
-    private final Map<String, ScriptClients> clients = new TreeMap<>();
+    private final Map<String, ScriptedHealth> health = new TreeMap<>();
     private final AgentHost machines;
     private final Set<String> unavailable = new HashSet<>();
 
@@ -78,11 +78,11 @@ final class ScriptRegions implements AutoCloseable {
         List<Agent> agents = new ArrayList<>();
         for (String region : script.regions()) {
             GatewayClient client = federation.client(region, "machines-" + region, PATIENCE_MS);
-            ScriptClients own = new ScriptClients(
+            ScriptedHealth own = new ScriptedHealth(
                     client, nodes(region), world.clock(), version -> history.release(region, version));
-            clients.put(region, own);
+            health.put(region, own);
             agents.add(client);
-            agents.add(own);
+            agents.add(own.fleet());
         }
         machines = AgentHost.start("machines", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), agents);
     }
@@ -102,11 +102,11 @@ final class ScriptRegions implements AutoCloseable {
 
     /** Whether the nodes of all regions are registered. */
     boolean isReady() {
-        return clients.values().stream().allMatch(ScriptClients::isRegistered);
+        return health.values().stream().allMatch(ScriptedHealth::isRegistered);
     }
 
-    ScriptClients clients(String region) {
-        ScriptClients known = clients.get(region);
+    ScriptedHealth health(String region) {
+        ScriptedHealth known = health.get(region);
         if (known == null) {
             throw Invariant.broken("a script names a region that it does not have", region);
         }

@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 final class TaskChecker {
     /** Two slow workers in a row, and a duty cycle. */
     private static final long SLACK_MS = 3_500;
-    /** Clocks of regions run up to a hundredth too fast. */
-    private static final int DRIFT_DIVISOR = 50;
+    /** The evaluation that ends the wait is timed by a plan, which may take this long to be committed. */
+    private static final long EARLY_MS = 5_000;
 
     private final SimRegion region;
     private final RegionWorld world;
@@ -129,7 +129,7 @@ final class TaskChecker {
                 long lostAfterMs = history.disconnect().lostAfterMs();
                 boolean isEarly = before == ClientStatus.UNKNOWN
                         && then.status().desired() == DesiredStatus.RUN
-                        && world.nowMs() - history.unknownSinceMs < lostAfterMs - lostAfterMs / DRIFT_DIVISOR;
+                        && world.nowMs() - history.unknownSinceMs < lostAfterMs - EARLY_MS;
                 require(!isEarly, "N4", name + " is lost before its lost_after is over");
             }
             case FAILED ->
