@@ -20,6 +20,7 @@ public final class HclDocument {
     private final List<HclProblem> problems = new ArrayList<>();
     private final Evaluator evaluator = new Evaluator(Functions.withoutFiles());
     private final HclSection root;
+    private final boolean isWellFormed;
 
     private HclDocument(String file, byte[] content) {
         this.file = file;
@@ -29,6 +30,7 @@ public final class HclDocument {
         } catch (HclFault fault) {
             add(fault);
         }
+        isWellFormed = problems.isEmpty();
         root = new HclSection(this, body, "", List.of());
     }
 
@@ -40,6 +42,11 @@ public final class HclDocument {
     /** The document in {@code content}, called {@code file} in messages. */
     public static HclDocument parse(String file, byte[] content) {
         return new HclDocument(file, content);
+    }
+
+    /** Whether the syntax is right; otherwise the document has no settings, and one problem. */
+    public boolean isWellFormed() {
+        return isWellFormed;
     }
 
     /** The settings outside of any section. */

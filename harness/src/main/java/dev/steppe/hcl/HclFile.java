@@ -50,7 +50,7 @@ public final class HclFile {
 
     /**
      * The content of a configuration file, which may also be a JSON object. The first version of the language, in which
-     * many of them are written, allows several attributes on a line and quoted names.
+     * many of them are written, allows several attributes on a line, and names with quotes or dots.
      */
     static HclBody parseRelaxed(byte[] file) throws HclFault {
         String text = decoded(file);
@@ -181,6 +181,9 @@ public final class HclFile {
             throw cursor.fault("The name of an attribute or block must stand here, not " + cursor.shown());
         }
         String name = isQuoted ? new TemplateParser(cursor, expressions).label() : cursor.identifier();
+        while (isRelaxed && !isQuoted && cursor.eats(".")) {
+            name += "." + cursor.identifier();
+        }
         if (isQuoted && !isRelaxed) {
             throw new HclFault(place, "The name of an attribute has no quotes; remove them");
         }

@@ -197,11 +197,7 @@ public final class HclSection {
         }
         Attribute attribute = body.attribute(name);
         if (attribute != null) {
-            boolean isList = attribute.value() instanceof Expression.Items;
-            for (Expression map :
-                    isList ? ((Expression.Items) attribute.value()).items() : List.of(attribute.value())) {
-                add(sections, map, pathOf(name), List.of());
-            }
+            add(sections, attribute.value(), pathOf(name), List.of());
         }
         opened.put(name, sections);
         return sections;
@@ -230,11 +226,14 @@ public final class HclSection {
         return labelled;
     }
 
-    private void add(List<HclSection> sections, Expression map, String at, List<String> own) {
-        try {
-            sections.add(new HclSection(document, HclDocument.bodyOf(map), at, own));
-        } catch (HclFault fault) {
-            problem(fault.place(), at + ": " + fault.sentence());
+    /** Adds the section that {@code value} writes as a map, or those of a list of maps. */
+    private void add(List<HclSection> sections, Expression value, String at, List<String> own) {
+        for (Expression map : value instanceof Expression.Items list ? list.items() : List.of(value)) {
+            try {
+                sections.add(new HclSection(document, HclDocument.bodyOf(map), at, own));
+            } catch (HclFault fault) {
+                problem(fault.place(), at + ": " + fault.sentence());
+            }
         }
     }
 

@@ -31,6 +31,10 @@ final class TaskVariablesTest {
             0);
 
     private static TaskVariables variables() {
+        return variables("10.0.0.1");
+    }
+
+    private static TaskVariables variables(String address) {
         Job job = ClientFixture.job("""
                 {
                   "ID": "shop", "Meta": { "owner": "job", "size": "job", "a-b": "x" },
@@ -56,9 +60,17 @@ final class TaskVariablesTest {
                 node,
                 "east",
                 new TaskLaunch.Directories(task, Path.of("/a/alloc"), task, task),
-                List.of(new TaskLaunch.Port("http-api", "10.0.0.1", 20_000, 8_080)),
+                List.of(new TaskLaunch.Port("http-api", address, 20_000, 8_080)),
                 new TaskLimits(500, 250, List.of(1, 3), 64 << 20, 128 << 20),
                 false);
+    }
+
+    @Test
+    void anIpv6AddressHasBracketsOnlyBeforeAPort() {
+        assertEquals(
+                "fd00::1 [fd00::1]:20000 [fd00::1]:20000",
+                variables("fd00::1")
+                        .replaced("${NOMAD_IP_http_api} ${NOMAD_ADDR_http_api} ${NOMAD_HOST_ADDR_http_api}"));
     }
 
     @Test

@@ -83,7 +83,12 @@ public final class AgentConfigReader {
         List<HclDocument> files = new ArrayList<>();
         for (Path place : places) {
             for (Path file : filesOf(place)) {
-                files.add(HclDocument.read(file));
+                HclDocument document = HclDocument.read(file);
+                if (!document.isWellFormed()) {
+                    // Anything more would only list the settings that the file has as missing.
+                    throw new OperatingFault(document.problems().get(0).text());
+                }
+                files.add(document);
             }
         }
         ConfigSources sources = new ConfigSources(files, environment, options);
@@ -163,9 +168,15 @@ public final class AgentConfigReader {
         Limits usual = Limits.DEFAULT;
         return new Limits(
                 section.whole("rpc_max_conns", 1, CONNECTIONS_MAX, usual.linksMax()),
-                section.whole("rpc_max_conns_per_client", 1, CONNECTIONS_MAX, usual.linksPerAddressMax()),
+                perClient(section, "rpc_max_conns_per_client", usual.linksPerAddressMax()),
                 section.whole("http_max_conns", 1, CONNECTIONS_MAX, usual.httpMax()),
-                section.whole("http_max_conns_per_client", 1, CONNECTIONS_MAX, usual.httpPerAddressMax()));
+                perClient(section, "http_max_conns_per_client", usual.httpPerAddressMax()));
+    }
+
+    /** With 0, only the limit of all clients together holds. */
+    private static int perClient(ConfigSection section, String name, int whenAbsent) {
+        int limit = section.whole(name, 0, CONNECTIONS_MAX, whenAbsent);
+        return limit == 0 ? CONNECTIONS_MAX : limit;
     }
 
     private System.Logger.Level logLevel() {

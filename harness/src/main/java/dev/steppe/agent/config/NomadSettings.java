@@ -30,8 +30,7 @@ final class NomadSettings {
                     "acl.enabled",
                     "Steppe has no tokens, and every certificate of an operator has all rights. Restrict who has one,"
                             + " and remove the acl block"),
-            new Protection("audit.enabled", "Steppe writes no audit log. Remove the audit block"),
-            new Protection("client.disable_remote_exec", "Steppe cannot refuse alloc exec. Remove it"));
+            new Protection("audit.enabled", "Steppe writes no audit log. Remove the audit block"));
 
     private static final List<Ignored> IGNORED = List.of(
             new Ignored("", "disable_update_check disable_anonymous_signature", "Steppe never looks for updates"),
@@ -70,6 +69,7 @@ final class NomadSettings {
             new Ignored("server.server_join", "retry_interval retry_max", "servers try to reach each other for ever"),
             new Ignored("client.server_join", "retry_interval retry_max", "a client tries its servers for ever"),
             new Ignored("client", "state_dir alloc_dir alloc_mounts_dir", "a client keeps everything in data_dir"),
+            new Ignored("client", "drain_on_shutdown", "a client may not drain itself; run steppe node drain first"),
             new Ignored("client", "no_host_uuid", "the id of a node is always random"),
             new Ignored(
                     "client",
@@ -82,7 +82,7 @@ final class NomadSettings {
                             + " gc_interval gc_disk_usage_threshold gc_inode_usage_threshold gc_max_allocs"
                             + " gc_parallel_destroys gc_volumes_on_node_gc host_volumes_dir host_volume_plugin_dir"
                             + " common_plugin_dir node_max_allocs nomad_service_discovery users artifact template"
-                            + " drain_on_shutdown fingerprint",
+                            + " fingerprint",
                     FIXED));
 
     private static final List<IgnoredBlock> IGNORED_BLOCKS = List.of(

@@ -131,6 +131,18 @@ final class NomadConfigTest {
     }
 
     @Test
+    void readsTheFormsOfTheFirstVersionOfHcl() throws Exception {
+        Files.writeString(directory.resolve("b.json"), """
+                {"client": [{"host_network": [{"inner": [{"cidr": "10.0.0.0/8"}]}]}]}
+                """);
+        AgentConfig.Client client = client(BOTH + "client { meta { connect.image = \"envoy\" } }");
+        assertEquals(Map.of("connect.image", "envoy"), client.meta());
+        assertEquals(
+                Set.of("inner"),
+                client.settings().machine().networks().hostNetworks().keySet());
+    }
+
+    @Test
     void listensAndAdvertisesWhereTemplatesSay() throws Exception {
         AgentConfig config = read(TLS + """
                 data_dir = "d"
@@ -146,6 +158,18 @@ final class NomadConfigTest {
         String client = "data_dir = \"d\"\nbind_addr = \"0.0.0.0\"\nclient {\n enabled = true\n servers = [\"s\"]\n}\n";
         assertEquals(
                 "10.0.1.5:4646", read(TLS + client).config().advertisedHttp().toString());
+    }
+
+    @Test
+    void takesZeroForNoLimitPerClient() throws Exception {
+        AgentConfig.Limits limits =
+                read(BOTH + "limits { http_max_conns_per_client = 0 }").config().limits();
+        assertTrue(limits.httpPerAddressMax() >= limits.httpMax(), limits.toString());
+    }
+
+    @Test
+    void namesNothingButTheSyntaxOfAMalformedFile() {
+        assertRefused("a.hcl: ", BOTH + "client {");
     }
 
     @Test

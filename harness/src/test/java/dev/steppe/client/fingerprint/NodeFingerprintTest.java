@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +64,39 @@ final class NodeFingerprintTest {
         assertEquals(
                 List.of("GPU-1", "GPU-2"),
                 gpus.instances().stream().map(DeviceGroup.Instance::id).toList());
+    }
+
+    @Test
+    void statedSizeReplacesTheDetectedOne() throws IOException {
+        write("proc/self/status", "Cpus_allowed_list:\t0-3\n");
+        MachineConfig stated = new MachineConfig(
+                MachineConfig.Networks.DETECTED,
+                new MachineConfig.Totals(8_000, 1_024, 5_000),
+                new MachineConfig.Cores(List.of(), List.of(0)));
+
+        Node node = NodeFingerprint.of(root, root.resolve("no-gpus").toString())
+                .with(stated)
+                .describe(Node.of("n1", "dc1", NOTHING), new Resources(100, 24, 1_000), Map.of(), root);
+
+        assertEquals(new Resources(5_900, 1_000, 4_000), node.capacity());
+        assertEquals(
+                new Equipment.Cores(List.of(1, 2, 3), 2_000), node.equipment().cores());
+        assertEquals("8000", node.attributes().get("cpu.totalcompute"));
+        assertEquals("5900", node.attributes().get("cpu.usablecompute"));
+    }
+
+    @Test
+    void systemHasTheAttributesThatNomadGivesIt() throws IOException {
+        write("etc/os-release", "ID=debian\nVERSION_ID=\"12\"\n");
+        write("etc/debian_version", "12.11\n");
+        write("proc/self/mounts", "cgroup2 /sys/fs/cgroup cgroup2 rw 0 0\n");
+        write("sys/devices/system/node/online", "0-1\n");
+        write("sys/devices/system/node/node1/cpulist", "4-7\n");
+        Map<String, String> attributes = SystemAttributes.of(new MachineFiles(root));
+        assertEquals("12.11", attributes.get("os.version"));
+        assertEquals("2", attributes.get("os.cgroups.version"));
+        assertEquals("2", attributes.get("numa.node.count"));
+        assertEquals("4-7", attributes.get("numa.node1.cores"));
     }
 
     @Test
