@@ -6,6 +6,7 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.driver.TaskLaunch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -34,36 +35,62 @@ final class HealthProbe {
      * @param output a few words, or what a script wrote
      */
     record Answer(boolean passes, boolean isWarning, String output) {
-        private static Answer failed(String output) {
+        static Answer failed(String output) {
             return new Answer(false, false, output);
         }
     }
 
     /**
-     * Asks.
+     * Runs a check once.
      *
-     * @param scope the task whose variables stand for the targets in the check
-     * @param address of the port; null if the check has none
+     * @param check with the values of its targets
+     * @param serviceLabel the port of a check that names none
+     * @param ports of the allocation
      * @param task in which a script runs; null if it does not run
      */
-    static Answer ask(
-            Check written, TaskRunner scope, @Nullable InetSocketAddress address, @Nullable RunningTask task) {
+    static Answer ask(Check check, String serviceLabel, List<TaskLaunch.Port> ports, @Nullable RunningTask task) {
         try {
-            Check check = scope.setup().replaced(written);
             if (check.kind().equals("script")) {
-                return task == null
-                        ? Answer.failed("the task does not run")
-                        : script(check.command(), check.timeoutMs(), task);
-            } else if (address == null) {
-                return Answer.failed("the check has no port; name one by PortLabel");
+                return task == null ? Answer.failed("the task does not run") : script(check.command(), check.timeoutMs(), task);
             }
-            return check.kind().equals("http") ? http(check, address) : tcp(check, address);
+            String label = check.portLabel().isEmpty() ? serviceLabel : check.portLabel();
+            Optional<String> ofTask = task != null && check.isAtTask() ? task.address() : Optional.empty();
+            InetSocketAddress address = address(label, ports, ofTask);
+            return switch (check.kind()) {
+                case "http" -> http(check, address);
+                case "grpc" -> grpc(check, address);
+                default -> tcp(check, address);
+            };
         } catch (IOException | DriverFault | IllegalArgumentException e) {
             return Answer.failed(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Answer.failed("the client ends");
         }
+    }
+
+    /** A label names a port of the allocation, or is a number. Without an address of the task, the node's applies. */
+    private static InetSocketAddress address(String label, List<TaskLaunch.Port> ports, Optional<String> ofTask) throws IOException {
+        for (TaskLaunch.Port port : ports) {
+            if (port.label().equals(label)) {
+                return InetSocketAddress.createUnresolved(ofTask.orElse(port.address()), ofTask.isPresent() ? port.to() : port.number());
+            }
+        }
+        if (portNumber(label) < 0) {
+            throw new IOException("the check has no port; name one by PortLabel");
+        }
+        return InetSocketAddress.createUnresolved(ofTask.orElse("127.0.0.1"), portNumber(label));
+    }
+
+    /** The port that a label gives as a number; -1 if it does not. */
+    static int portNumber(String label) {
+        boolean isNumber = !label.isEmpty() && label.length() <= 5 && label.chars().allMatch(c -> c >= '0' && c <= '9');
+        return isNumber && Integer.parseInt(label) < 1 << 16 ? Integer.parseInt(label) : -1;
+    }
+
+    private static Answer grpc(Check check, InetSocketAddress address) throws IOException, InterruptedException {
+        String status = GrpcCheck.status(check.request(), address, check.timeoutMs());
+        return new Answer(status.equals(GrpcCheck.SERVING), false, "gRPC " + address.getHostString() + ":" + address.getPort() + ": " + status);
     }
 
     private static Answer tcp(Check check, InetSocketAddress address) throws IOException {
@@ -73,7 +100,7 @@ final class HealthProbe {
         }
     }
 
-    private static Answer http(Check check, InetSocketAddress address) throws IOException {
+    private static Answer http(Check check, InetSocketAddress address) throws IOException, InterruptedException {
         Request request = check.request();
         String host =
                 address.getHostString().contains(":") ? "[" + address.getHostString() + "]" : address.getHostString();

@@ -1,13 +1,13 @@
 package dev.steppe.client;
 
+import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.driver.DriverFault;
 import dev.steppe.agent.json.GroupSettings;
 import dev.steppe.agent.json.GroupSettings.Check;
 import dev.steppe.agent.json.GroupSettings.CheckRestart;
 import dev.steppe.agent.json.GroupSettings.Effect;
 import dev.steppe.agent.json.GroupSettings.Service;
 import dev.steppe.client.driver.RunningTask;
-import dev.steppe.model.placement.Held;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceChecks {
     private final ClientParts parts;
-    private final Held held;
     private final SortedMap<String, TaskRunner> tasks;
     private final Runnable changed;
     private final List<Watched> checks = new ArrayList<>();
@@ -32,6 +31,10 @@ final class ServiceChecks {
         private final Service service;
         private final Check check;
         private final String task;
+        /** With the values of their targets, once the check has run. */
+        private String serviceName;
+
+        private String name;
         private int streak;
         private boolean lastPassed;
         /** Failures in a row that count for a restart of the task. */
@@ -44,6 +47,8 @@ final class ServiceChecks {
             this.service = service;
             this.check = check;
             this.task = task;
+            serviceName = service.name();
+            name = check.name();
             result = new CheckResult(service.name(), check.name(), false, "", 0, check.effect() == Effect.IGNORE);
         }
     }
@@ -56,12 +61,10 @@ final class ServiceChecks {
      */
     ServiceChecks(
             ClientParts parts,
-            Held held,
             GroupSettings settings,
             SortedMap<String, TaskRunner> tasks,
             Runnable changed) {
         this.parts = parts;
-        this.held = held;
         this.tasks = tasks;
         this.changed = changed;
         String only = settings.tasks().size() == 1 ? settings.tasks().firstKey() : "";
@@ -106,9 +109,22 @@ final class ServiceChecks {
         TaskRunner runner = tasks.get(watched.task);
         RunningTask task = runner == null ? null : runner.running().orElse(null);
         TaskRunner scope = runner == null ? tasks.values().iterator().next() : runner;
-        InetSocketAddress address = address(watched);
+        Check check;
+        List<String> service;
+        List<TaskLaunch.Port> ports;
+        try {
+            TaskSetup setup = scope.setup();
+            check = setup.replaced(watched.check);
+            service = setup.replaced(List.of(watched.service.name(), watched.service.portLabel()));
+            ports = setup.ports();
+        } catch (DriverFault fault) {
+            parts.loop().execute(() -> answered(watched, HealthProbe.Answer.failed(TaskRunner.sentence(fault))));
+            return;
+        }
+        watched.serviceName = service.get(0);
+        watched.name = check.name();
         parts.checkers().execute(() -> {
-            HealthProbe.Answer answer = HealthProbe.ask(watched.check, scope, address, task);
+            HealthProbe.Answer answer = HealthProbe.ask(check, service.get(1), ports, task);
             parts.loop().execute(() -> answered(watched, answer));
         });
     }
@@ -125,8 +141,7 @@ final class ServiceChecks {
         boolean passes = watched.streak >= needed ? isWell : passed;
         boolean isFirst = watched.result.timeMs() == 0;
         watched.result = new CheckResult(
-                watched.service.name(),
-                watched.check.name(),
+watched.serviceName, watched.name,
                 passes,
                 answer.output(),
                 parts.epochMs(),
@@ -154,31 +169,10 @@ final class ServiceChecks {
                 !concerned.isEmpty() && concerned.stream().allMatch(task -> task.sinceStartMs() >= restart.graceMs());
         watched.failureCount = counts ? watched.failureCount + 1 : 0;
         if (restart.limit() > 0 && watched.failureCount >= restart.limit()) {
-            String message = "The check \"" + watched.check.name() + "\" has failed " + watched.failureCount
+            String message = "The check \"" + watched.name + "\" has failed " + watched.failureCount
                     + " times in a row: " + answer.output();
             watched.failureCount = 0;
             concerned.forEach(task -> task.restartUnhealthy(message));
         }
-    }
-
-    /** The port that a check asks: by label, or by number on this machine. */
-    private @Nullable InetSocketAddress address(Watched watched) {
-        String label = watched.check.portLabel().isEmpty() ? watched.service.portLabel() : watched.check.portLabel();
-        for (Held.Port port : held.ports()) {
-            if (port.label().equals(label)) {
-                String own = parts.node().attributes().getOrDefault("unique.network.ip-address", "127.0.0.1");
-                return InetSocketAddress.createUnresolved(
-                        port.address().isEmpty() ? own : port.address(), port.number());
-            }
-        }
-        int number = portNumber(label);
-        return number < 0 ? null : InetSocketAddress.createUnresolved("127.0.0.1", number);
-    }
-
-    /** The port that a label gives as a number; -1 if it does not. */
-    static int portNumber(String label) {
-        boolean isNumber =
-                !label.isEmpty() && label.length() <= 5 && label.chars().allMatch(c -> c >= '0' && c <= '9');
-        return isNumber && Integer.parseInt(label) < 1 << 16 ? Integer.parseInt(label) : -1;
     }
 }

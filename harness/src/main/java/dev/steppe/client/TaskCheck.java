@@ -236,7 +236,7 @@ final class TaskCheck {
             return;
         }
         String label = check.portLabel().isEmpty() ? service.portLabel() : check.portLabel();
-        if (ServiceChecks.portNumber(label) < 0
+        if (!label.contains(TARGET) && HealthProbe.portNumber(label) < 0
                 && ports.stream().noneMatch(port -> port.label().equals(label))) {
             findings.add(
                     Severity.UNSUPPORTED,

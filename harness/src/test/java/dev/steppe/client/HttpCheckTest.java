@@ -20,12 +20,12 @@ import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP checks of a server that redirects {@code /STATUS/rest} to {@code /rest}. */
 final class HttpCheckTest {
+    private static final String PASSWORD = "only-for-tests";
     private static final Request POST =
             new Request("http", "POST", "", new TreeMap<>(Map.of("host", List.of("shop.test"))), "body", false);
 
@@ -59,13 +60,13 @@ final class HttpCheckTest {
         server.stop(0);
     }
 
-    private int status(String path) throws IOException {
+    private int status(String path) throws Exception {
         return new HttpCheck(POST, 60_000)
                 .status(URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path));
     }
 
     @Test
-    void sendsItsHostThroughRedirects() throws IOException {
+    void sendsItsHostThroughRedirects() throws Exception {
         assertEquals(503, status("/307/302/503"));
         assertEquals(
                 List.of("POST [shop.test]/307/302/503 body", "POST [shop.test]/302/503 body", "GET [shop.test]/503 "),
@@ -73,7 +74,7 @@ final class HttpCheckTest {
     }
 
     @Test
-    void followsTenRedirects() throws IOException {
+    void followsTenRedirects() throws Exception {
         assertEquals(200, status("/302".repeat(10) + "/200"));
         String message = String.valueOf(assertThrows(IOException.class, () -> status("/302".repeat(11) + "/200"))
                 .getMessage());
@@ -90,7 +91,7 @@ final class HttpCheckTest {
             exchange.close();
         });
         secure.start();
-        SSLContext original = SSLContext.getDefault();
+        Properties original = (Properties) System.getProperties().clone();
         try {
             int port = secure.getAddress().getPort();
             URI uri = URI.create("https://127.0.0.1:" + port);
@@ -98,33 +99,33 @@ final class HttpCheckTest {
             assertEquals(204, new HttpCheck(trusting, 60_000).status(uri));
             assertThrows(SSLHandshakeException.class, () -> new HttpCheck(POST, 60_000).status(uri));
 
-            SSLContext.setDefault(secure.getHttpsConfigurator().getSSLContext());
+            System.setProperty("javax.net.ssl.trustStore", directory.resolve("keys.p12").toString());
+            System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
             assertEquals(204, new HttpCheck(POST, 60_000).status(uri));
             URI otherName = URI.create("https://localhost:" + port);
             assertThrows(SSLHandshakeException.class, () -> new HttpCheck(POST, 60_000).status(otherName));
+            Request named = new Request("https", "GET", "", new TreeMap<>(), "", false, "shop.test");
+            assertEquals(204, new HttpCheck(named, 60_000).status(otherName));
         } finally {
-            SSLContext.setDefault(original);
+            System.setProperties(original);
             secure.stop(0);
         }
     }
 
-    /** Presents and trusts a new certificate for 127.0.0.1. */
+    /** Presents a new certificate for 127.0.0.1 and shop.test. */
     private static SSLContext selfSigned(Path file) throws Exception {
-        String password = "only-for-tests";
         String keytool =
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
         List<String> command = new ArrayList<>(List.of(keytool, "-genkeypair", "-keyalg", "EC", "-dname", "CN=shop"));
-        command.addAll(List.of("-ext", "san=ip:127.0.0.1", "-keystore", file.toString(), "-storepass", password));
+        command.addAll(List.of("-ext", "san=ip:127.0.0.1,dns:shop.test", "-keystore", file.toString(), "-storepass", PASSWORD));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output);
-        KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
+        KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(store, password.toCharArray());
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
+        keys.init(store, PASSWORD.toCharArray());
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        context.init(keys.getKeyManagers(), null, null);
         return context;
     }
 

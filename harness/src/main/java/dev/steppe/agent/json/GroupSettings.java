@@ -1,5 +1,6 @@
 package dev.steppe.agent.json;
 
+import java.util.function.UnaryOperator;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -148,6 +149,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      * @param isEnvironment whether its lines also become environment variables
      * @param isOnce whether it is not written again when variables change
      * @param change what follows when it is
+     * @param settling how long changes of variables may settle before that
      */
     public record Template(
             String sourcePath,
@@ -160,7 +162,8 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             String rightDelimiter,
             boolean isEnvironment,
             boolean isOnce,
-            Change change) {
+            Change change,
+            Settling settling) {
         /** A file that belongs to the owner of the task's directory. */
         public Template(
                 String sourcePath,
@@ -183,8 +186,19 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
                     rightDelimiter,
                     isEnvironment,
                     isOnce,
-                    change);
+                    change, Settling.NONE);
         }
+    }
+
+    /**
+     * The {@code wait} of a template.
+     *
+     * @param minMs without another change
+     * @param maxMs from the first change
+     */
+    public record Settling(long minMs, long maxMs) {
+        /** Changes take effect at once. */
+        public static final Settling NONE = new Settling(0, 0);
     }
 
     /**
@@ -215,15 +229,16 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
     /**
      * A question whose answer tells whether a service works.
      *
-     * @param kind {@code tcp}, {@code http} or {@code script}
+     * @param kind {@code tcp}, {@code http}, {@code grpc} or {@code script}
      * @param portLabel empty = the service's
      * @param task in which a script runs, and which {@code restart} concerns; empty = the only one, or all
-     * @param request how an HTTP check asks; the others ignore it
+     * @param request what an HTTP or gRPC check sends; the others ignore it
      * @param command a script check's program and its arguments
      * @param passesNeeded successes in a row until it counts as passed
      * @param failuresNeeded failures in a row until it counts as failed
      * @param effect what its failures do to a deployment
      * @param restart when its failures restart the task
+     * @param isAtTask whether it connects to the address that the driver gave the task, and not to the node's
      */
     public record Check(
             String name,
@@ -237,10 +252,21 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             int passesNeeded,
             int failuresNeeded,
             Effect effect,
-            CheckRestart restart) {
+            CheckRestart restart,
+            boolean isAtTask) {
         /** Takes a copy. */
         public Check {
             command = List.copyOf(command);
+        }
+
+        /** A check at the node's address. */
+        public Check(String name, String kind, String portLabel, String task, Request request, List<String> command, long intervalMs, long timeoutMs, int passesNeeded, int failuresNeeded, Effect effect, CheckRestart restart) {
+            this(name, kind, portLabel, task, request, command, intervalMs, timeoutMs, passesNeeded, failuresNeeded, effect, restart, false);
+        }
+
+        /** The same check with {@code replacement} applied to each text that may have targets. */
+        public Check replaced(UnaryOperator<String> replacement) {
+            return new Check(replacement.apply(name), kind, replacement.apply(portLabel), task, request.replaced(replacement), command.stream().map(replacement).toList(), intervalMs, timeoutMs, passesNeeded, failuresNeeded, effect, restart, isAtTask);
         }
     }
 
@@ -264,10 +290,12 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
     public record CheckRestart(int limit, long graceMs, boolean ignoresWarnings) {}
 
     /**
-     * An HTTP request.
+     * An HTTP request, or a call of gRPC's health service.
      *
      * @param protocol {@code http} or {@code https}
+     * @param path for gRPC the name of the service
      * @param isTrusting whether any certificate is accepted
+     * @param serverName that the certificate must have; empty = the address
      */
     public record Request(
             String protocol,
@@ -275,5 +303,17 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             String path,
             SortedMap<String, List<String>> headers,
             String body,
-            boolean isTrusting) {}
+            boolean isTrusting,
+            String serverName) {
+        /** A request to a server whose certificate has its address. */
+        public Request(String protocol, String method, String path, SortedMap<String, List<String>> headers, String body, boolean isTrusting) {
+            this(protocol, method, path, headers, body, isTrusting, "");
+        }
+
+        private Request replaced(UnaryOperator<String> replacement) {
+            SortedMap<String, List<String>> replaced = new TreeMap<>();
+            headers.forEach((name, values) -> replaced.put(replacement.apply(name), values.stream().map(replacement).toList()));
+            return new Request(replacement.apply(protocol), replacement.apply(method), replacement.apply(path), replaced, replacement.apply(body), isTrusting, replacement.apply(serverName));
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.agent.json;
 
+import dev.steppe.agent.json.GroupSettings.Settling;
 import dev.steppe.agent.json.GroupSettings.Artifact;
 import dev.steppe.agent.json.GroupSettings.Change;
 import dev.steppe.agent.json.GroupSettings.Check;
@@ -269,7 +270,14 @@ public final class GroupSettingsReader {
                 template.text("RightDelim", "}}"),
                 template.flag("Envvars", false),
                 template.flag("Once", false),
-                change(template));
+                change(template),
+                settling(template.part("Wait")));
+    }
+
+    private static Settling settling(ObjectReader wait) {
+        long minMs = wait.timeMs("Min", 0);
+        long maxMs = wait.timeMs("Max", 0);
+        return new Settling(minMs, maxMs == 0 ? 4 * minMs : maxMs);
     }
 
     private static Change change(ObjectReader template) {
@@ -333,23 +341,9 @@ public final class GroupSettingsReader {
 
     private Check check(ObjectReader check, CheckDefaults defaults) {
         String kind = check.keyword("Type", "");
-        if (!List.of("tcp", "http", "script").contains(kind)) {
-            add(
-                    kind.equals("grpc") ? Severity.UNSUPPORTED : Severity.INVALID,
-                    check.pathOf("Type"),
-                    "is " + (kind.isEmpty() ? "missing" : JsonText.printable(kind))
-                            + "; clients know tcp, http and script");
+        if (!List.of("tcp", "http", "grpc", "script").contains(kind)) {
+            check.problem("Type", "is " + (kind.isEmpty() ? "missing" : JsonText.printable(kind)) + "; clients know tcp, http, grpc and script");
         }
-        ObjectReader header = check.part("Header");
-        TreeMap<String, List<String>> headers = new TreeMap<>();
-        header.object().members().keySet().forEach(name -> headers.put(name, header.texts(name, List.of())));
-        Request request = new Request(
-                check.keyword("Protocol", "http"),
-                check.text("Method", "GET"),
-                check.text("Path", "/"),
-                headers,
-                check.text("Body", ""),
-                check.flag("TLSSkipVerify", false));
         List<String> command = new ArrayList<>(List.of(check.text("Command", "")));
         command.addAll(check.texts("Args", List.of()));
         return new Check(
@@ -357,14 +351,37 @@ public final class GroupSettingsReader {
                 kind,
                 check.text("PortLabel", ""),
                 check.text("TaskName", defaults.task()),
-                request,
+                request(check, kind.equals("grpc")),
                 command,
                 Math.max(CHECK_INTERVAL_MIN_MS, check.timeMs("Interval", 10_000)),
                 Math.max(1, check.timeMs("Timeout", 2_000)),
                 Math.max(1, check.count("SuccessBeforePassing", 1)),
                 Math.max(1, check.count("FailuresBeforeCritical", 1)),
                 check.word("OnUpdate", Effect.class, defaults.effect()),
-                restart(check.part("CheckRestart"), defaults.restart()));
+                restart(check.part("CheckRestart"), defaults.restart()), isAtTask(check));
+    }
+
+    private static Request request(ObjectReader check, boolean isGrpc) {
+        TreeMap<String, List<String>> headers = new TreeMap<>();
+        boolean isTrusting = check.flag("TLSSkipVerify", false);
+        String serverName = check.text("TLSServerName", "");
+        if (isGrpc) {
+            String protocol = check.flag("GRPCUseTLS", false) ? "https" : "http";
+            return new Request(protocol, "POST", check.text("GRPCService", ""), headers, "", isTrusting, serverName);
+        }
+        ObjectReader header = check.part("Header");
+        header.object().members().keySet().forEach(name -> headers.put(name, header.texts(name, List.of())));
+        return new Request(check.text("Protocol", "http"), check.text("Method", "GET"), check.text("Path", "/"), headers, check.text("Body", ""), isTrusting, serverName);
+    }
+
+    private boolean isAtTask(ObjectReader check) {
+        String mode = check.keyword("AddressMode", "host");
+        if (mode.equals("alloc") || mode.equals("alloc_ipv6")) {
+            add(Severity.IGNORED, check.pathOf("AddressMode"), "is " + mode + ", but allocations have no network of their own: the check connects to the node's address");
+        } else if (!mode.equals("host") && !mode.equals("driver")) {
+            add(Severity.IGNORED, check.pathOf("AddressMode"), "is " + JsonText.printable(mode) + " and has no effect; write host or driver");
+        }
+        return mode.equals("driver");
     }
 
     private static CheckRestart restart(ObjectReader restart, CheckRestart whenAbsent) {

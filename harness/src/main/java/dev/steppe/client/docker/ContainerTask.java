@@ -1,5 +1,7 @@
 package dev.steppe.client.docker;
 
+import java.util.stream.Stream;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.client.docker.EngineClient.Refused;
 import dev.steppe.client.docker.EngineClient.Request;
@@ -87,6 +89,19 @@ final class ContainerTask implements RunningTask {
     @Override
     public void kill() throws DriverFault {
         signal("SIGKILL");
+    }
+
+    @Override
+    public Optional<String> address() throws DriverFault {
+        try {
+            JsonNode networks = engine.ask(Request.get(path("/json")), STATS_MAX_MS).at("/NetworkSettings/Networks");
+            return Stream.of("IPAddress", "GlobalIPv6Address")
+                    .flatMap(field -> networks.findValuesAsText(field).stream())
+                    .filter(address -> !address.isEmpty())
+                    .findFirst();
+        } catch (IOException e) {
+            throw DriverFault.passing("the address of the container " + id + " is not known: " + e.getMessage());
+        }
     }
 
     @Override

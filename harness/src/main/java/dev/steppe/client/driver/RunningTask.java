@@ -1,5 +1,6 @@
 package dev.steppe.client.driver;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** A task that a driver has started. It may have ended. Calls come from several threads. */
@@ -21,6 +22,11 @@ public interface RunningTask {
 
     /** Ends all processes of the task at once. Does nothing if the task has ended. */
     void kill() throws DriverFault;
+
+    /** The task's IP address in a network of its own, for checks; empty if it uses the machine's. May block. */
+    default Optional<String> address() throws DriverFault {
+        return Optional.empty();
+    }
 
     /** What the task uses now; zeros if it has ended. */
     TaskStats stats() throws DriverFault;
