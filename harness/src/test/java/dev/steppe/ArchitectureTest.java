@@ -34,7 +34,7 @@ final class ArchitectureTest {
                     client.fingerprint | IO | client.driver ip
                     client.template  | IO | budget
                     client           | IO | agent.api agent.json client.driver client.artifact client.files client.fingerprint client.template
-                    agent.variable   | IO |
+                    agent.variable   | IO | client
                     agent.log        | IO |
                     agent.tls        | IO |
                     agent.snapshot   | IO |

@@ -10,7 +10,8 @@ import java.util.SortedMap;
 /** Codecs of basic values: strings, numbers, resources and ids. */
 public final class BasicCodecs {
     static final ValueCodec<String> TEXT = ValueCodec.of((value, out) -> out.text(value), WireReader::text);
-    static final ValueCodec<List<String>> TEXTS = TEXT.rows();
+    /** A list of texts. */
+    public static final ValueCodec<List<String>> TEXTS = TEXT.rows();
     /** Texts by name. */
     public static final ValueCodec<SortedMap<String, String>> TEXT_MAP = TEXT.byName();
 

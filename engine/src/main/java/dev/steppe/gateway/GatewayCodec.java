@@ -40,7 +40,6 @@ import dev.steppe.gateway.GatewayMessage.Read;
 import dev.steppe.gateway.GatewayMessage.ReadAllocationStates;
 import dev.steppe.gateway.GatewayMessage.ReadShutdown;
 import dev.steppe.gateway.GatewayMessage.ReadSpec;
-import dev.steppe.gateway.GatewayMessage.ReadVariables;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Renew;
 import dev.steppe.gateway.GatewayMessage.Renewed;
@@ -54,11 +53,8 @@ import dev.steppe.gateway.GatewayMessage.Submit;
 import dev.steppe.gateway.GatewayMessage.SubmitRollout;
 import dev.steppe.gateway.GatewayMessage.Sync;
 import dev.steppe.gateway.GatewayMessage.Unknown;
-import dev.steppe.gateway.GatewayMessage.Variable;
 import dev.steppe.gateway.GatewayMessage.Variables;
-import dev.steppe.gateway.GatewayMessage.VariablesMark;
 import dev.steppe.gateway.GatewayMessage.Watch;
-import dev.steppe.gateway.GatewayMessage.WatchVariables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -104,10 +100,10 @@ public final class GatewayCodec {
     private static final int MEMBERS = 18;
     private static final int SPEC = 19;
     private static final int CONDITION_FAILED = 20;
-    private static final int VARIABLES = 21;
+    static final int VARIABLES = 21;
     private static final int SERVERS = 22;
     private static final int ASSIGNMENT_CHANGES = 23;
-    private static final int CHANGED_VARIABLES = 24;
+    static final int CHANGED_VARIABLES = 24;
     private static final int SHUTDOWN = 26;
     private static final int ROLLOUT = 27;
     private static final int ALLOCATION_STATES = 29;
@@ -122,22 +118,20 @@ public final class GatewayCodec {
     private static final int CHANGE_MEMBERS = 35;
     private static final int WATCH = 36;
     private static final int READ_SPEC = 37;
-    private static final int READ_VARIABLES = 38;
+    static final int READ_VARIABLES = 38;
     private static final int DELETE_EVALUATIONS = 39;
     private static final int FIND_SERVERS = 40;
-    private static final int WATCH_VARIABLES = 41;
+    static final int WATCH_VARIABLES = 41;
     private static final int READ_SHUTDOWN = 44;
     private static final int READ_ALLOCATION_STATES = 49;
     static final int READ_PREDECESSORS = 60;
     static final int READ_DISKS = 61;
+    static final int READ_VARIABLES_WITH_PATHS = 70;
+    static final int WATCH_VARIABLES_WITH_PATHS = 71;
     /** Six longs, a short, four empty strings, and an empty set of held resources. */
     private static final int ASSIGNMENT_MIN_BYTES = 57;
     /** Two longs, an int, an empty string and two flags. */
     private static final int MEMBER_MIN_BYTES = 23;
-    /** Two lengths. */
-    private static final int VARIABLE_MIN_BYTES = 2;
-    /** Three longs. */
-    private static final int MARK_BYTES = 24;
     /** An int and an empty list. */
     private static final int PLACE_MIN_BYTES = 5;
 
@@ -247,19 +241,13 @@ public final class GatewayCodec {
         } else if (ask instanceof ReadShutdown read) {
             AllocationId id = read.allocation();
             writer.u8(READ_SHUTDOWN).i64(read.requestId()).i64(id.term()).i64(id.sequence());
-        } else if (ask instanceof ReadVariables read) {
-            AllocationId id = read.allocation();
-            writer.u8(READ_VARIABLES).i64(read.requestId()).i64(id.term()).i64(id.sequence());
-        } else if (ask instanceof WatchVariables watch) {
-            writer.u8(WATCH_VARIABLES).i64(watch.requestId()).text(watch.nodeId());
-            marks(watch.known());
         } else if (ask instanceof ReadAllocationStates read) {
             writer.u8(READ_ALLOCATION_STATES).i64(read.requestId()).text(read.nodeId());
         } else if (ask instanceof FindServers find) {
             writer.u8(FIND_SERVERS).i64(find.requestId());
         } else if (ask instanceof OfServer ofServer) {
             encodeRequestOfServer(ofServer);
-        } else if (!DiskCodecs.put(ask, writer)) {
+        } else if (!DiskCodecs.put(ask, writer) && !VariableCodecs.put(ask, writer)) {
             throw Invariant.broken("a request that has no codec", ask.toString());
         }
     }
@@ -313,15 +301,8 @@ public final class GatewayCodec {
         } else if (answer instanceof ConditionFailed failed) {
             writer.u8(CONDITION_FAILED).i64(failed.requestId());
             writer.i64(failed.index()).text(failed.key()).i64(failed.modifyIndex());
-        } else if (answer instanceof Variables variables) {
-            writer.u8(VARIABLES).i64(variables.requestId());
-            writer.var(variables.variables().size());
-            variables.variables().forEach(one -> BasicCodecs.OPAQUE.put(one.items(), writer.text(one.path())));
         } else if (answer instanceof Shutdown shutdown) {
             writer.u8(SHUTDOWN).i64(shutdown.requestId()).flag(shutdown.skipsDelay());
-        } else if (answer instanceof ChangedVariables changed) {
-            writer.u8(CHANGED_VARIABLES).i64(changed.requestId());
-            marks(changed.changed());
         } else if (answer instanceof AllocationStates states) {
             STATES.put(states.states(), writer.u8(ALLOCATION_STATES).i64(states.requestId()));
             STOPPED_IDS.put(states.stoppedIds(), writer);
@@ -337,16 +318,8 @@ public final class GatewayCodec {
             writer.u8(SERVERS).i64(servers.requestId()).i32(servers.leaderId());
             writer.var(servers.servers().size());
             servers.servers().forEach(server -> writer.i32(server.memberId()).texts(server.addresses()));
-        } else if (!DiskCodecs.put(answer, writer)) {
+        } else if (!DiskCodecs.put(answer, writer) && !VariableCodecs.put(answer, writer)) {
             throw Invariant.broken("an answer that has no codec", answer.toString());
-        }
-    }
-
-    private void marks(List<VariablesMark> marks) {
-        writer.var(marks.size());
-        for (VariablesMark one : marks) {
-            AllocationId id = one.allocation();
-            writer.i64(id.term()).i64(id.sequence()).i64(one.mark());
         }
     }
 
@@ -426,8 +399,10 @@ public final class GatewayCodec {
             case WATCH -> new Watch(requestId, reader.text(), reader.i64());
             case READ_SPEC -> new ReadSpec(requestId, new AllocationId(reader.i64(), reader.i64()));
             case READ_SHUTDOWN -> new ReadShutdown(requestId, new AllocationId(reader.i64(), reader.i64()));
-            case READ_VARIABLES -> new ReadVariables(requestId, new AllocationId(reader.i64(), reader.i64()));
-            case WATCH_VARIABLES -> new WatchVariables(requestId, reader.text(), marks());
+            case READ_VARIABLES, READ_VARIABLES_WITH_PATHS ->
+                VariableCodecs.read(requestId, kind == READ_VARIABLES_WITH_PATHS, reader);
+            case WATCH_VARIABLES, WATCH_VARIABLES_WITH_PATHS ->
+                VariableCodecs.watch(requestId, kind == WATCH_VARIABLES_WITH_PATHS, reader);
             case READ_ALLOCATION_STATES -> new ReadAllocationStates(requestId, reader.text());
             case READ_PREDECESSORS ->
                 new GatewayMessage.ReadPredecessors(requestId, BasicCodecs.ALLOCATION_ID.take(reader));
@@ -494,9 +469,9 @@ public final class GatewayCodec {
                 new AssignmentChanges(requestId, reader.i64(), reader.i64(), assignments(), allocationIds());
             case RENEWED -> new Renewed(requestId, reader.i64(), reader.texts());
             case MEMBERS -> new Members(requestId, members());
-            case VARIABLES -> new Variables(requestId, variables());
+            case VARIABLES -> new Variables(requestId, VariableCodecs.VARIABLES.take(reader));
             case SHUTDOWN -> new Shutdown(requestId, reader.flag());
-            case CHANGED_VARIABLES -> new ChangedVariables(requestId, marks());
+            case CHANGED_VARIABLES -> new ChangedVariables(requestId, VariableCodecs.MARKS.take(reader));
             case ALLOCATION_STATES ->
                 new AllocationStates(requestId, STATES.take(reader), STOPPED_IDS.take(reader), reader.flag());
             case PREDECESSORS -> new GatewayMessage.Predecessors(requestId, DiskCodecs.PREDECESSORS.take(reader));
@@ -507,24 +482,6 @@ public final class GatewayCodec {
             case SERVERS -> new Servers(requestId, reader.i32(), places());
             default -> throw MalformedBytes.unsupported("no answer is of kind " + kind);
         };
-    }
-
-    private List<Variable> variables() throws MalformedBytes {
-        int count = reader.count(VARIABLE_MIN_BYTES);
-        List<Variable> variables = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            variables.add(new Variable(reader.text(), BasicCodecs.OPAQUE.take(reader)));
-        }
-        return variables;
-    }
-
-    private List<VariablesMark> marks() throws MalformedBytes {
-        int count = reader.count(MARK_BYTES);
-        List<VariablesMark> marks = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            marks.add(new VariablesMark(new AllocationId(reader.i64(), reader.i64()), reader.i64()));
-        }
-        return marks;
     }
 
     private List<MemberState> members() throws MalformedBytes {

@@ -205,11 +205,19 @@ public sealed interface GatewayMessage {
     /**
      * Requests the variables that the tasks of an allocation may read. Answered {@link Variables}; refused unless the
      * allocation is on the machine of the client.
+     *
+     * @param paths of further variables in the job's namespace; servers of older builds refuse a request with any
      */
-    record ReadVariables(long requestId, AllocationId allocation) implements Ask {
+    record ReadVariables(long requestId, AllocationId allocation, List<String> paths) implements Ask {
         /** Refuses null. */
         public ReadVariables {
             Required.value("ReadVariables.allocation", allocation);
+            paths = Required.list("ReadVariables.paths", paths);
+        }
+
+        /** For the variables of the job, the group and its tasks. */
+        public ReadVariables(long requestId, AllocationId allocation) {
+            this(requestId, allocation, List.of());
         }
     }
 
@@ -453,9 +461,11 @@ public sealed interface GatewayMessage {
 
     /** The allocations with other variables than the client knows. */
     record ChangedVariables(long requestId, List<VariablesMark> changed) implements Answer {
-        /** Takes an ordered copy. */
+        /** Takes an ordered copy without paths. */
         public ChangedVariables {
-            changed = List.copyOf(changed);
+            changed = changed.stream()
+                    .map(known -> new VariablesMark(known.allocation(), known.mark()))
+                    .toList();
         }
     }
 
@@ -463,11 +473,18 @@ public sealed interface GatewayMessage {
      * Stands for the variables that an allocation may read, as they are at some moment.
      *
      * @param mark another one after each change; 0 = the client knows none
+     * @param paths as in {@link ReadVariables}; empty in a response
      */
-    record VariablesMark(AllocationId allocation, long mark) {
+    record VariablesMark(AllocationId allocation, long mark, List<String> paths) {
         /** Refuses null. */
         public VariablesMark {
             Required.value("VariablesMark.allocation", allocation);
+            paths = Required.list("VariablesMark.paths", paths);
+        }
+
+        /** Of the variables of the job, the group and its tasks. */
+        public VariablesMark(AllocationId allocation, long mark) {
+            this(allocation, mark, List.of());
         }
     }
 

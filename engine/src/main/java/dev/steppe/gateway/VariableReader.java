@@ -23,8 +23,19 @@ public interface VariableReader {
      * @param job that of the allocation, or its parent
      * @param group of the allocation
      * @param table finds the value of a key in the newest state; any thread may call it
+     * @param paths of further variables in the job's namespace that the client wants
      */
-    record Asked(long requestId, JobKey job, TaskGroup group, Function<String, @Nullable KeyValue> table) {}
+    record Asked(
+            long requestId,
+            JobKey job,
+            TaskGroup group,
+            Function<String, @Nullable KeyValue> table,
+            List<String> paths) {
+        /** For the variables of the job, the group and its tasks. */
+        public Asked(long requestId, JobKey job, TaskGroup group, Function<String, @Nullable KeyValue> table) {
+            this(requestId, job, group, table, List.of());
+        }
+    }
 
     /**
      * Finds the variables. Called on the leader agent, so it must not wait; {@code answered} is called once, by any
@@ -40,5 +51,10 @@ public interface VariableReader {
      */
     default List<String> keys(JobKey job, TaskGroup group) {
         return List.of();
+    }
+
+    /** The same with further paths, as in {@link Asked}. By default they add no key. */
+    default List<String> keys(JobKey job, TaskGroup group, List<String> paths) {
+        return keys(job, group);
     }
 }

@@ -2,13 +2,13 @@ package dev.steppe.leader;
 
 import dev.steppe.gateway.GatewayMessage.ReadVariables;
 import dev.steppe.gateway.GatewayMessage.Refused;
+import dev.steppe.gateway.GatewayMessage.VariablesMark;
 import dev.steppe.gateway.VariableReader;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.runtime.Mailbox;
@@ -47,15 +47,16 @@ final class VariableRequests {
             return;
         }
         reader.read(
-                new VariableReader.Asked(read.requestId(), reading.job(), reading.group(), view::keyValue),
+                new VariableReader.Asked(
+                        read.requestId(), reading.job(), reading.group(), view::keyValue, read.paths()),
                 answer -> inbox.offer(new LeaderMessage.GroupAnswer(request.answered(), answer)));
     }
 
     /** The keys of the variables that an allocation on this node may read; empty if it does not run there. */
-    private List<String> keys(String nodeId, AllocationId allocation, StateView view) {
-        Allocation row = view.allocation(allocation);
+    private List<String> keys(String nodeId, VariablesMark known, StateView view) {
+        Allocation row = view.allocation(known.allocation());
         Reading reading = row == null || !row.nodeId().equals(nodeId) ? null : reading(row, view);
-        return reading == null ? List.of() : reader.keys(reading.job(), reading.group());
+        return reading == null ? List.of() : reader.keys(reading.job(), reading.group(), known.paths());
     }
 
     /** Null if the allocation has ended. Children of a job read the variables of their parent. */

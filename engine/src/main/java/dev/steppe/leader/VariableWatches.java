@@ -5,7 +5,6 @@ import dev.steppe.gateway.GatewayMessage.ChangedVariables;
 import dev.steppe.gateway.GatewayMessage.VariablesMark;
 import dev.steppe.gateway.GatewayMessage.WatchVariables;
 import dev.steppe.model.keyvalue.KeyValue;
-import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ final class VariableWatches {
     /** Finds what an allocation may read. */
     interface KeysOf {
         /** Empty if the allocation does not run on the node. */
-        List<String> keys(String nodeId, AllocationId allocation, StateView view);
+        List<String> keys(String nodeId, VariablesMark known, StateView view);
     }
 
     /** Each request is equal to itself only. */
@@ -74,7 +73,7 @@ final class VariableWatches {
         }
         Waiting newer = new Waiting(watch, answered, nowMs + WAIT_MAX_MS);
         for (VariablesMark one : watch.known()) {
-            newer.keys.addAll(keysOf.keys(watch.nodeId(), one.allocation(), view));
+            newer.keys.addAll(keysOf.keys(watch.nodeId(), one, view));
         }
         newer.keys.forEach(key ->
                 byKey.computeIfAbsent(key, unused -> new LinkedHashSet<>()).add(newer));
@@ -148,7 +147,7 @@ final class VariableWatches {
     private List<VariablesMark> news(WatchVariables watch, StateView view) {
         List<VariablesMark> news = new ArrayList<>();
         for (VariablesMark known : watch.known()) {
-            List<String> keys = keysOf.keys(watch.nodeId(), known.allocation(), view);
+            List<String> keys = keysOf.keys(watch.nodeId(), known, view);
             long mark = mark(keys, view);
             if (!keys.isEmpty() && mark != known.mark()) {
                 news.add(new VariablesMark(known.allocation(), mark));

@@ -133,7 +133,12 @@ final class GatewayCodecTest {
         GatewayMessage changed = new GatewayMessage.ChangedVariables(7, marks);
         assertEquals("01290700000000000000026e" + mark, hex(watch));
         assertEquals("01180700000000000000" + mark, hex(changed));
-        for (GatewayMessage message : List.of(watch, changed)) {
+        GatewayMessage read = new GatewayMessage.ReadVariables(7, new AllocationId(1, 2), List.of("p"));
+        var withPaths = new GatewayMessage.VariablesMark(new AllocationId(1, 2), 3, List.of("p"));
+        GatewayMessage watchPaths = new GatewayMessage.WatchVariables(7, "n", List.of(withPaths));
+        assertEquals("0146070000000000000001000000000000000200000000000000020270", hex(read));
+        assertEquals("01470700000000000000026e" + mark + "020270", hex(watchPaths));
+        for (GatewayMessage message : List.of(watch, changed, read, watchPaths)) {
             byte[] bytes = bytes(message);
             assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
         }

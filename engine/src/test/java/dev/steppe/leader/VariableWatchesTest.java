@@ -22,8 +22,10 @@ final class VariableWatchesTest {
     private static final AllocationId ELSEWHERE = AllocationId.of(1, 1, 3);
 
     private final EngineWorld region = new EngineWorld();
-    private final VariableWatches watches = new VariableWatches((nodeId, allocation, view) ->
-            allocation.equals(ELSEWHERE) ? List.of() : List.of("all", "of-" + allocation.sequence()));
+    private final VariableWatches watches =
+            new VariableWatches((nodeId, known, view) -> known.allocation().equals(ELSEWHERE)
+                    ? List.of()
+                    : List.of("all", "of-" + known.allocation().sequence()));
     private final List<Answer> answers = new ArrayList<>();
     private long nowMs = 1_000;
 

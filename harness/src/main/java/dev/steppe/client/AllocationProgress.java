@@ -3,6 +3,7 @@ package dev.steppe.client;
 import dev.steppe.model.placement.Allocation.Health;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,17 @@ record AllocationProgress(
      * @param textHash of what it wrote
      * @param isWatching whether it is to be written again when variables change
      * @param variables that it has set
+     * @param missing the variable for which it waits; null once it is written
      */
-    record WrittenTemplate(String readHash, String textHash, boolean isWatching, SortedMap<String, String> variables) {}
+    record WrittenTemplate(
+            String readHash,
+            String textHash,
+            boolean isWatching,
+            SortedMap<String, String> variables,
+            @Nullable String missing) {
+        /** A template that waits for a variable. */
+        static WrittenTemplate waitingFor(String variable) {
+            return new WrittenTemplate("", "", true, new TreeMap<>(), variable);
+        }
+    }
 }

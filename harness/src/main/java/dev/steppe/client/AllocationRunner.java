@@ -79,7 +79,7 @@ final class AllocationRunner {
     }
 
     private ServiceChecks newChecks() {
-        return new ServiceChecks(parts, allocation.held(), settings, tasks, this::advance);
+        return new ServiceChecks(parts, settings, tasks, this::advance);
     }
 
     private TaskRunner runner(Task task, @Nullable TaskProgress progress) {

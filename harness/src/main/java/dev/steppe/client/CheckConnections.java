@@ -25,13 +25,17 @@ final class CheckConnections {
             .setEventLoopPoolSize(1)
             .setWorkerPoolSize(1)
             .setInternalBlockingPoolSize(1)
-            .setFileSystemOptions(new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+            .setFileSystemOptions(
+                    new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
 
     private CheckConnections() {}
 
     /** @param isTrusting whether any certificate is accepted */
     static HttpClientOptions options(boolean isTrusting) {
-        return new HttpClientOptions().setTrustAll(isTrusting).setVerifyHost(!isTrusting).setMaxHeaderSize(1 << 16);
+        return new HttpClientOptions()
+                .setTrustAll(isTrusting)
+                .setVerifyHost(!isTrusting)
+                .setMaxHeaderSize(1 << 16);
     }
 
     /**
@@ -47,9 +51,13 @@ final class CheckConnections {
                 .withConnectHandler(connection -> connection.exceptionHandler(fault -> {}))
                 .build();
         Promise<T> result = Promise.promise();
-        VERTX.runOnContext(ready -> Future.succeededFuture(client).compose(exchange).onComplete(result));
+        VERTX.runOnContext(
+                ready -> Future.succeededFuture(client).compose(exchange).onComplete(result));
         try {
-            return result.future().toCompletionStage().toCompletableFuture().get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return result.future()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new SocketTimeoutException("the check timed out");
         } catch (ExecutionException e) {

@@ -24,6 +24,14 @@ public interface ClientListener {
     }
 
     /**
+     * The same with the variable at {@code path} in the job's namespace. From now on a change of that variable counts
+     * as one of the allocation's.
+     */
+    default CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id, String path) {
+        return variables(id);
+    }
+
+    /**
      * Of these allocations and no others, {@link ClientRuntime#variablesChanged} wants to know when their variables
      * change, and once now. Called on the client's own thread, so it must not block.
      */

@@ -55,7 +55,9 @@ final class GrpcCheck {
         return CheckConnections.await(
                 options,
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs),
-                client -> client.request(call).compose(open -> open.send(message(request.path()))).compose(GrpcCheck::read));
+                client -> client.request(call)
+                        .compose(open -> open.send(message(request.path())))
+                        .compose(GrpcCheck::read));
     }
 
     private static Buffer message(String service) {
@@ -94,6 +96,7 @@ final class GrpcCheck {
 
     /** A response without a message has its trailers among the headers. */
     private static String field(HttpClientResponse response, String name) {
-        return Objects.requireNonNullElse(response.getTrailer(name), Objects.requireNonNullElse(response.getHeader(name), ""));
+        return Objects.requireNonNullElse(
+                response.getTrailer(name), Objects.requireNonNullElse(response.getHeader(name), ""));
     }
 }

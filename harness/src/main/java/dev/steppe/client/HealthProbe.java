@@ -51,7 +51,9 @@ final class HealthProbe {
     static Answer ask(Check check, String serviceLabel, List<TaskLaunch.Port> ports, @Nullable RunningTask task) {
         try {
             if (check.kind().equals("script")) {
-                return task == null ? Answer.failed("the task does not run") : script(check.command(), check.timeoutMs(), task);
+                return task == null
+                        ? Answer.failed("the task does not run")
+                        : script(check.command(), check.timeoutMs(), task);
             }
             String label = check.portLabel().isEmpty() ? serviceLabel : check.portLabel();
             Optional<String> ofTask = task != null && check.isAtTask() ? task.address() : Optional.empty();
@@ -70,10 +72,12 @@ final class HealthProbe {
     }
 
     /** A label names a port of the allocation, or is a number. Without an address of the task, the node's applies. */
-    private static InetSocketAddress address(String label, List<TaskLaunch.Port> ports, Optional<String> ofTask) throws IOException {
+    private static InetSocketAddress address(String label, List<TaskLaunch.Port> ports, Optional<String> ofTask)
+            throws IOException {
         for (TaskLaunch.Port port : ports) {
             if (port.label().equals(label)) {
-                return InetSocketAddress.createUnresolved(ofTask.orElse(port.address()), ofTask.isPresent() ? port.to() : port.number());
+                return InetSocketAddress.createUnresolved(
+                        ofTask.orElse(port.address()), ofTask.isPresent() ? port.to() : port.number());
             }
         }
         if (portNumber(label) < 0) {
@@ -84,13 +88,17 @@ final class HealthProbe {
 
     /** The port that a label gives as a number; -1 if it does not. */
     static int portNumber(String label) {
-        boolean isNumber = !label.isEmpty() && label.length() <= 5 && label.chars().allMatch(c -> c >= '0' && c <= '9');
+        boolean isNumber =
+                !label.isEmpty() && label.length() <= 5 && label.chars().allMatch(c -> c >= '0' && c <= '9');
         return isNumber && Integer.parseInt(label) < 1 << 16 ? Integer.parseInt(label) : -1;
     }
 
     private static Answer grpc(Check check, InetSocketAddress address) throws IOException, InterruptedException {
         String status = GrpcCheck.status(check.request(), address, check.timeoutMs());
-        return new Answer(status.equals(GrpcCheck.SERVING), false, "gRPC " + address.getHostString() + ":" + address.getPort() + ": " + status);
+        return new Answer(
+                status.equals(GrpcCheck.SERVING),
+                false,
+                "gRPC " + address.getHostString() + ":" + address.getPort() + ": " + status);
     }
 
     private static Answer tcp(Check check, InetSocketAddress address) throws IOException {
@@ -134,6 +142,9 @@ final class HealthProbe {
         } catch (TimeoutException e) {
             session.kill();
             return Answer.failed("the script did not end within " + timeoutMs + " ms");
+        } catch (InterruptedException e) {
+            session.kill();
+            throw e;
         } catch (ExecutionException | IOException e) {
             session.kill();
             return Answer.failed(Optional.ofNullable(e.getMessage()).orElse(e.toString()));

@@ -1,21 +1,22 @@
 package dev.steppe.client;
 
-import io.vertx.core.net.SocketAddress;
-import io.vertx.core.http.RequestOptions;
-import io.vertx.core.http.HttpMethod;
-import java.util.Objects;
 import dev.steppe.agent.json.GroupSettings.Request;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * One run of an HTTP check: sends the request, follows redirects, and reads no more than the head of each response. Owned by one worker.
+ * One run of an HTTP check: sends the request, follows redirects, and reads no more than the head of each response.
+ * Owned by one worker.
  */
 final class HttpCheck {
     private static final int REDIRECTS_MAX = 10;

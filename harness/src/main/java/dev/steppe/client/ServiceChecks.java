@@ -1,13 +1,13 @@
 package dev.steppe.client;
 
-import dev.steppe.client.driver.TaskLaunch;
-import dev.steppe.client.driver.DriverFault;
 import dev.steppe.agent.json.GroupSettings;
 import dev.steppe.agent.json.GroupSettings.Check;
 import dev.steppe.agent.json.GroupSettings.CheckRestart;
 import dev.steppe.agent.json.GroupSettings.Effect;
 import dev.steppe.agent.json.GroupSettings.Service;
+import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.driver.TaskLaunch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,11 +59,7 @@ final class ServiceChecks {
      * @param tasks of the allocation
      * @param changed called when a check begins to pass, or to fail
      */
-    ServiceChecks(
-            ClientParts parts,
-            GroupSettings settings,
-            SortedMap<String, TaskRunner> tasks,
-            Runnable changed) {
+    ServiceChecks(ClientParts parts, GroupSettings settings, SortedMap<String, TaskRunner> tasks, Runnable changed) {
         this.parts = parts;
         this.tasks = tasks;
         this.changed = changed;
@@ -141,7 +137,8 @@ final class ServiceChecks {
         boolean passes = watched.streak >= needed ? isWell : passed;
         boolean isFirst = watched.result.timeMs() == 0;
         watched.result = new CheckResult(
-watched.serviceName, watched.name,
+                watched.serviceName,
+                watched.name,
                 passes,
                 answer.output(),
                 parts.epochMs(),

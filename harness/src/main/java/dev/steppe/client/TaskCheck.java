@@ -58,9 +58,6 @@ final class TaskCheck {
     private static final List<String> UNKNOWN_ATTRIBUTES =
             List.of("attr.consul.", "attr.platform.", "attr.unique.consul.", "attr.unique.platform.", "attr.vault.");
 
-    /** Fields that Nomad's variables have beside their items. */
-    private static final List<String> VARIABLE_FIELDS = List.of("Metadata", "Parent");
-
     private final Job job;
     private final TaskGroup group;
     private final List<TaskLaunch.Port> ports;
@@ -105,7 +102,7 @@ final class TaskCheck {
                     findings);
         }
         for (int i = 0; i < settings.templates().size(); i++) {
-            template(task, "Templates[" + i + "]", settings.templates().get(i), findings);
+            template("Templates[" + i + "]", settings.templates().get(i), findings);
         }
         services(settings.services(), true, findings);
         conditions(task.constraints(), new Preferences(task.affinities(), List.of()), findings);
@@ -176,28 +173,18 @@ final class TaskCheck {
                 LIMITS);
     }
 
-    private void template(Task task, String field, Template template, Findings findings) {
+    private void template(String field, Template template, Findings findings) {
         TemplateUses uses;
         try {
             uses = TemplateFiles.parsed(template, template.text()).uses();
         } catch (DriverFault reportedByItsRule) {
             return;
         }
-        List<TemplateUses.Call> reads = uses.callsOf("nomadVar", "nomadVarExists");
-        for (TemplateUses.Call read : reads) {
-            TaskRules.Check readable = () -> TaskRules.readable(job, group.name(), task.name(), read.argument());
+        for (TemplateUses.Call read : TemplateVariables.reads(uses)) {
+            TaskRules.Check readable = () -> TemplateVariables.path(job, read.argument());
             apply(
                     new TaskRules.Rule(field, read.isConditional() ? Severity.IGNORED : Severity.UNSUPPORTED, readable),
                     findings);
-        }
-        for (String name : VARIABLE_FIELDS) {
-            if (!reads.isEmpty() && uses.readsField(name)) {
-                findings.add(
-                        Severity.IGNORED,
-                        field,
-                        "reads ." + name
-                                + ", but a variable has only its items; use them by name, or range over the variable");
-            }
         }
         SortedSet<String> targets = new TreeSet<>();
         uses.callsOf("env", "mustEnv").forEach(call -> targets.add(call.argument()));
@@ -236,7 +223,8 @@ final class TaskCheck {
             return;
         }
         String label = check.portLabel().isEmpty() ? service.portLabel() : check.portLabel();
-        if (!label.contains(TARGET) && HealthProbe.portNumber(label) < 0
+        if (!label.contains(TARGET)
+                && HealthProbe.portNumber(label) < 0
                 && ports.stream().noneMatch(port -> port.label().equals(label))) {
             findings.add(
                     Severity.UNSUPPORTED,

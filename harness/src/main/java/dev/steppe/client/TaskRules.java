@@ -12,7 +12,6 @@ import dev.steppe.client.driver.SignalName;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.TaskFiles;
-import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import java.nio.file.Path;
@@ -133,17 +132,5 @@ final class TaskRules {
                 .findFirst()
                 .orElseThrow(() -> DriverFault.lasting("the task mounts the volume \"" + mount.volume()
                         + "\", which its group does not have; add it to the group"));
-    }
-
-    /** Refuses the path of a variable that is not among those of the task, its group, its job, or all jobs. */
-    static void readable(Job job, String group, String task, String path) throws DriverFault {
-        String parent = job.lineage().parentId();
-        String ofJob = "nomad/jobs/" + (parent.isEmpty() ? job.key().id() : parent);
-        String ofGroup = ofJob + "/" + group;
-        List<String> readable = List.of("nomad/jobs", ofJob, ofGroup, ofGroup + "/" + task);
-        if (!readable.contains(path)) {
-            throw DriverFault.lasting("a template reads variable " + path + ", but task " + task + " may only read "
-                    + String.join(", ", readable));
-        }
     }
 }

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskRunner {
     private static final System.Logger LOG = System.getLogger(TaskRunner.class.getName());
-    private static final String DEFAULT_SIGNAL = "SIGTERM";
     private static final long AGAIN_MS = 10_000;
     private static final Map<String, String> FAILS_TASK = Map.of("fails_task", "true");
 
@@ -40,6 +39,7 @@ final class TaskRunner {
     private final RestartPolicy restarts;
     private final StartGate gate;
     private final TaskRuns runs;
+    private final TaskStopper stopper;
     private Task task;
     private GroupSettings.Task settings;
     private Step step;
@@ -67,9 +67,6 @@ final class TaskRunner {
     private boolean isRewinding;
     /** Whether it has not run since it was rewound. */
     private boolean isRewound;
-
-    private boolean isShutdownDelayed;
-    private boolean skipsShutdownDelay;
 
     /** What the runner does now. */
     private enum Step {
@@ -112,6 +109,7 @@ final class TaskRunner {
         history = new TaskHistory(parts.config().epochClock(), start.state());
         restarts = new RestartPolicy(start.restartsMs());
         runs = new TaskRuns(parts, allocation.id(), task);
+        stopper = new TaskStopper(parts, this, runs);
         runCount = start.runCount();
         handle = start.handle();
         inheritedRun = handle.isEmpty() ? 0 : runCount;
@@ -233,9 +231,28 @@ final class TaskRunner {
         } else if (files == null) {
             failed("Setup Failure", fault);
         } else {
-            isPrepared = true;
             templates.prepared(files);
+            step = Step.PAUSED;
+            if (templates.missing().isEmpty()) {
+                templatesEnded(null);
+            } else {
+                changed.run();
+                templates.write();
+            }
+        }
+    }
+
+    /** All templates are written for the first time, or {@code fault} prevents that. */
+    void templatesEnded(@Nullable Exception fault) {
+        if (step != Step.PAUSED) {
+            return;
+        }
+        cancelTimer();
+        isPrepared = fault == null;
+        if (isPrepared) {
             launch();
+        } else {
+            failed("Setup Failure", fault);
         }
     }
 
@@ -307,7 +324,7 @@ final class TaskRunner {
                         .execute(() ->
                                 ended(run, exit == null ? TaskExit.unseen("its driver failed: " + fault) : exit)));
         if (isStopping || isRestarting) {
-            signalStop();
+            stopper.now(found);
         }
         changed.run();
         templates.write();
@@ -346,7 +363,7 @@ final class TaskRunner {
         }
         cancelTimer();
         running = null;
-        isShutdownDelayed = false;
+        stopper.ended();
         history.terminated(exit);
         if (isStopping) {
             history.add("Killed", "Task successfully killed");
@@ -448,26 +465,14 @@ final class TaskRunner {
         }
     }
 
+    /** A task that is starting gets the signal when it has started. */
     private void signalStopAfterDelay() {
-        if (step != Step.RUNNING || isShutdownDelayed) {
-            return; // The signal follows the start, or the delay that has begun.
-        }
-        if (skipsShutdownDelay || settings.shutdownDelayMs() == 0) {
-            signalStop();
-            return;
-        }
-        cancelTimer();
-        isShutdownDelayed = true;
-        timer = parts.loop().after(settings.shutdownDelayMs(), this::signalStop);
-        changed.run();
+        running().ifPresent(stopper::afterDelay);
     }
 
     /** Ends the delay before the signal that stops the task, or omits it if it has not begun. */
     void skipShutdownDelay() {
-        skipsShutdownDelay = true;
-        if (isShutdownDelayed) {
-            signalStop();
-        }
+        stopper.skipDelay();
     }
 
     /** Stops the task if it runs, and lets it wait for {@link #start} again, also if it has ended. */
@@ -542,7 +547,9 @@ final class TaskRunner {
 
     /** Whether its files are there, and no start has begun to read them. */
     boolean hasFiles() {
-        return isPrepared && !isStopping && (step == Step.RUNNING || step == Step.PAUSED);
+        return (isPrepared || templates.missing().isPresent())
+                && !isStopping
+                && (step == Step.RUNNING || step == Step.PAUSED);
     }
 
     /** Adds an event that people may want to know of. */
@@ -559,38 +566,6 @@ final class TaskRunner {
     /** Records that a signal was sent. */
     void signalled() {
         record("Signaling", "Task being sent a signal");
-    }
-
-    private void signalStop() {
-        isShutdownDelayed = false;
-        RunningTask stopped = running;
-        if (stopped == null || step != Step.RUNNING) {
-            return;
-        }
-        long killTimeoutMs =
-                Math.min(task.life().killTimeoutMs(), parts.config().settings().killTimeoutMaxMs());
-        history.add("Killing", "Sent interrupt. Waiting " + (killTimeoutMs + 999) / 1_000 + "s before force killing");
-        String signal = settings.killSignal().isEmpty() ? DEFAULT_SIGNAL : settings.killSignal();
-        runs.call(
-                () -> {
-                    stopped.stop(signal);
-                    return "";
-                },
-                (done, fault) -> {
-                    if (fault != null) {
-                        kill(stopped);
-                    }
-                });
-        cancelTimer();
-        timer = parts.loop().after(killTimeoutMs, () -> kill(stopped));
-        changed.run();
-    }
-
-    /** Kills it until it has ended: its driver may be out of reach for a while. */
-    private void kill(RunningTask stopped) {
-        cancelTimer();
-        timer = parts.loop().after(AGAIN_MS, () -> kill(stopped));
-        runs.killLater(stopped);
     }
 
     private void cancelTimer() {

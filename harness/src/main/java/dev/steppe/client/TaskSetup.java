@@ -4,7 +4,6 @@ import dev.steppe.agent.json.DispatchedPayload;
 import dev.steppe.agent.json.GroupSettings;
 import dev.steppe.agent.json.GroupSettings.Artifact;
 import dev.steppe.agent.json.GroupSettings.Check;
-import dev.steppe.agent.json.GroupSettings.Request;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.artifact.ArtifactFault;
@@ -26,9 +25,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +41,6 @@ final class TaskSetup {
     private final GroupSettings.Task settings;
     private final TaskDriver driver;
     private final TaskDirectories directories;
-    /** The items of each variable, by its path; null before a template has asked for one. */
-    private @Nullable Map<String, Map<String, String>> itemsByPath;
 
     TaskSetup(
             ClientParts parts,
@@ -102,7 +96,7 @@ final class TaskSetup {
             for (Artifact artifact : settings.artifacts()) {
                 TaskRules.download(artifact, onMachine).into(files);
             }
-            return templates(files).write(settings.templates(), List.of());
+            return templates(files, null).write(settings.templates(), List.of());
         } catch (EscapingPathException e) {
             throw DriverFault.lasting(String.valueOf(e.getMessage()));
         }
@@ -141,8 +135,14 @@ final class TaskSetup {
         return path.startsWith(SHARED) || path.startsWith("./" + SHARED);
     }
 
-    private TemplateFiles templates(TaskFiles files) throws DriverFault {
-        return new TemplateFiles(files, driver.hasOwnFiles(), variables(false), variables(true), this::items);
+    private TemplateFiles templates(TaskFiles files, @Nullable Map<String, Map<String, String>> own)
+            throws DriverFault {
+        return new TemplateFiles(
+                files,
+                driver.hasOwnFiles(),
+                variables(false),
+                variables(true),
+                new TemplateVariables(parts.servers(), allocation, task.name(), own));
     }
 
     /**
@@ -153,13 +153,12 @@ final class TaskSetup {
      */
     List<WrittenTemplate> writeAgain(Map<String, Map<String, String>> items, List<WrittenTemplate> before)
             throws IOException, DriverFault {
-        itemsByPath = items;
         if (!driver.hasOwnFiles()) {
             // Earlier releases kept the task's directory for the client; new files would then be the client's too.
             driver.prepareDirectories(launch("prepare", Map.of()));
         }
         try (TaskFiles files = files()) {
-            return templates(files).write(settings.templates(), before);
+            return templates(files, items).write(settings.templates(), before);
         } catch (EscapingPathException e) {
             throw DriverFault.lasting(String.valueOf(e.getMessage()));
         }
@@ -170,56 +169,9 @@ final class TaskSetup {
         return texts.stream().map(variables(true)::replaced).toList();
     }
 
-    /** A check with the values of the targets in its request and its command. */
+    /** A check with the values of its targets. */
     Check replaced(Check check) throws DriverFault {
-        TaskVariables variables = variables(true);
-        Request written = check.request();
-        SortedMap<String, List<String>> headers = new TreeMap<>();
-        written.headers()
-                .forEach((name, values) -> headers.put(
-                        variables.replaced(name),
-                        values.stream().map(variables::replaced).toList()));
-        Request request = new Request(
-                written.protocol(),
-                written.method(),
-                variables.replaced(written.path()),
-                headers,
-                variables.replaced(written.body()),
-                written.isTrusting());
-        return new Check(
-                check.name(),
-                check.kind(),
-                check.portLabel(),
-                check.task(),
-                request,
-                check.command().stream().map(variables::replaced).toList(),
-                check.intervalMs(),
-                check.timeoutMs(),
-                check.passesNeeded(),
-                check.failuresNeeded(),
-                check.effect(),
-                check.restart());
-    }
-
-    /** The items of a variable that the task may read; null if it does not exist. May wait for the servers. */
-    private @Nullable Map<String, String> items(String path) throws DriverFault {
-        TaskRules.readable(allocation.job(), allocation.group().name(), task.name(), path);
-        if (itemsByPath == null) {
-            try {
-                itemsByPath = parts.servers()
-                        .variables(allocation.id())
-                        .toCompletableFuture()
-                        .get();
-            } catch (ExecutionException refused) {
-                throw refused.getCause() instanceof DriverFault fault
-                        ? fault
-                        : DriverFault.passing("the variables of the task cannot be read: " + refused.getCause());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw DriverFault.passing("the client has ended");
-            }
-        }
-        return itemsByPath.get(path);
+        return check.replaced(variables(true)::replaced);
     }
 
     /** The task as its driver gets it. */
@@ -320,7 +272,8 @@ final class TaskSetup {
                 isForTask && driver.hasOwnFiles());
     }
 
-    private List<TaskLaunch.Port> ports() throws DriverFault {
+    /** The ports of the allocation, with the numbers that this task listens on. */
+    List<TaskLaunch.Port> ports() throws DriverFault {
         TaskOptions config = TaskOptions.of(settings.config());
         boolean isMapped = driver.hasOwnNetwork(config);
         Map<String, Integer> mapped = driver.mappedPorts(config);

@@ -54,6 +54,8 @@ final class TemplateFiles {
     private final class Reading implements TaskTemplate.VariableItems {
         private final StringBuilder values = new StringBuilder();
         private boolean hasItems;
+        /** The latest variable that was read, if it does not exist. */
+        private @Nullable String absent;
 
         private @Nullable String valueOf(String name) {
             String value = inTask.valueOf(name);
@@ -63,7 +65,9 @@ final class TemplateFiles {
 
         @Override
         public @Nullable Map<String, String> of(String path) throws DriverFault {
+            absent = null;
             Map<String, String> found = items.of(path);
+            absent = found == null ? path : null;
             values.append(path).append(found).append('\0');
             hasItems = true;
             return found;
@@ -74,17 +78,20 @@ final class TemplateFiles {
      * Writes the files whose text is another one than before.
      *
      * @param before what was written earlier, in the order of the templates; empty for the first time
-     * @return what is written now, in the same order
+     * @return what is written now, in the same order; it ends with the first template that waits for a variable
      */
     List<WrittenTemplate> write(List<Template> templates, List<WrittenTemplate> before)
             throws IOException, DriverFault {
         List<WrittenTemplate> written = new ArrayList<>();
         for (int i = 0; i < templates.size(); i++) {
             Template template = templates.get(i);
-            WrittenTemplate known = i < before.size() ? before.get(i) : null;
+            WrittenTemplate known = i < before.size() && before.get(i).missing() == null ? before.get(i) : null;
             WrittenTemplate now = known != null && template.isOnce() ? known : write(template, known);
             inTask.add(now.variables());
             written.add(now);
+            if (now.missing() != null) {
+                return written;
+            }
         }
         return written;
     }
@@ -116,7 +123,15 @@ final class TemplateFiles {
         String source =
                 template.sourcePath().isEmpty() ? template.text() : source(onMachine.replaced(template.sourcePath()));
         Reading reading = new Reading();
-        String text = parsed(template, source).render(reading::valueOf, reading);
+        String text;
+        try {
+            text = parsed(template, source).render(reading::valueOf, reading);
+        } catch (DriverFault fault) {
+            if (known == null && reading.absent != null && !fault.isLasting()) {
+                return WrittenTemplate.waitingFor(reading.absent);
+            }
+            throw fault;
+        }
         String readHash = hash(reading.values.toString());
         if (known != null && known.readHash().equals(readHash)) {
             return known; // It would only have another time.
@@ -128,7 +143,7 @@ final class TemplateFiles {
         Map<String, String> variables =
                 template.isEnvironment() ? TaskTemplate.variables(template.destination(), text) : Map.of();
         return new WrittenTemplate(
-                readHash, textHash, reading.hasItems && !template.isOnce(), new TreeMap<>(variables));
+                readHash, textHash, reading.hasItems && !template.isOnce(), new TreeMap<>(variables), null);
     }
 
     private static String hash(String text) {

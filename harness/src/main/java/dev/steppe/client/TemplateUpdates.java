@@ -1,15 +1,20 @@
 package dev.steppe.client;
 
 import dev.steppe.agent.json.GroupSettings.Change;
+import dev.steppe.agent.json.GroupSettings.Settling;
 import dev.steppe.agent.json.GroupSettings.Template;
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
+import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Only what the task knows of is stored. A client that ends in between finds the difference again.
  */
 final class TemplateUpdates {
+    private static final long RETRY_MS = 10_000;
+
     private final ClientParts parts;
     private final TaskRunner task;
     private List<WrittenTemplate> written;
@@ -30,6 +37,12 @@ final class TemplateUpdates {
 
     private boolean isWriting;
     private EventLoop.@Nullable Timer splay;
+    /** Runs while changes settle, or until a failed write is repeated. */
+    private EventLoop.@Nullable Timer pause;
+    /** When the changes that settle are written at the latest. */
+    private long settledMs;
+
+    private String latestFault = "";
 
     /** @param known what an earlier client wrote */
     TemplateUpdates(ClientParts parts, TaskRunner task, List<WrittenTemplate> known) {
@@ -43,6 +56,19 @@ final class TemplateUpdates {
     void prepared(List<WrittenTemplate> files) {
         written = files;
         known = files;
+        missing().ifPresent(this::recordMissing);
+    }
+
+    /** The variable for which the task waits before its first start. */
+    Optional<String> missing() {
+        return written.stream()
+                .map(WrittenTemplate::missing)
+                .filter(Objects::nonNull)
+                .findFirst();
+    }
+
+    private void recordMissing(String variable) {
+        task.history().add("Template", "Missing: the variable " + variable + "; the task starts when it exists");
     }
 
     /** What a later client must know. */
@@ -72,13 +98,30 @@ final class TemplateUpdates {
     /** The task may read these variables now. */
     void changed(Map<String, Map<String, String>> items) {
         news = items;
+        long minMs = longest(Settling::minMs);
+        long nowMs = parts.loop().nowMs();
+        settledMs = pause == null ? nowMs + longest(Settling::maxMs) : settledMs;
+        writeAfter(missing().isPresent() ? 0 : Math.min(minMs, settledMs - nowMs));
+    }
+
+    private long longest(ToLongFunction<Settling> time) {
+        return task.settings().templates().stream()
+                .map(Template::settling)
+                .mapToLong(time)
+                .max()
+                .orElse(0);
+    }
+
+    private void writeAfter(long delayMs) {
+        parts.loop().cancel(pause);
+        pause = delayMs <= 0 ? null : parts.loop().after(delayMs, () -> writeAfter(0));
         write();
     }
 
     /** Writes what has changed, unless the task is being prepared or started. */
     void write() {
         Map<String, Map<String, String>> items = news;
-        if (items == null || isWriting || !areWatching() || !task.hasFiles()) {
+        if (items == null || isWriting || pause != null || !areWatching() || !task.hasFiles()) {
             return;
         }
         news = null;
@@ -87,13 +130,44 @@ final class TemplateUpdates {
         parts.offload(() -> task.setup().writeAgain(items, before), (now, fault) -> {
             isWriting = false;
             if (now == null) {
-                task.record("Template", "The templates stay as they are: " + TaskRunner.sentence(fault));
+                failed(items, fault);
             } else if (!now.equals(before)) {
-                written = now;
-                tellLater();
+                update(now);
             }
             write();
         });
+    }
+
+    /** The servers may have been out of reach, and will not announce the same change again. */
+    private void failed(Map<String, Map<String, String>> items, @Nullable Exception fault) {
+        String message = TaskRunner.sentence(fault);
+        boolean isLasting = fault instanceof DriverFault driver && driver.isLasting();
+        if (isLasting && missing().isPresent()) {
+            task.templatesEnded(fault);
+            return;
+        }
+        if (!message.equals(latestFault)) {
+            latestFault = message;
+            task.record("Template", "The templates stay as they are: " + message);
+        }
+        if (!isLasting && news == null) {
+            news = items;
+            writeAfter(RETRY_MS);
+        }
+    }
+
+    private void update(List<WrittenTemplate> files) {
+        latestFault = "";
+        if (missing().isEmpty()) {
+            written = files;
+            tellLater();
+        } else {
+            prepared(files);
+            if (missing().isEmpty()) {
+                task.templatesEnded(null);
+            }
+            task.changed();
+        }
     }
 
     /** Tells the task after a random time: others of its job may have changed as well. */

@@ -40,9 +40,12 @@ final class GrpcCheckTest {
         if (body.toString().endsWith("web") || !request.path().equals("/grpc.health.v1.Health/Check")) {
             response.setStatusCode(404).end();
         } else if (message == null) {
-            response.putHeader("grpc-status", "5").putHeader("grpc-message", "unknown").end();
+            response.putHeader("grpc-status", "5")
+                    .putHeader("grpc-message", "unknown")
+                    .end();
         } else {
-            response.putTrailer("grpc-status", "0").end(Buffer.buffer(HexFormat.of().parseHex(message)));
+            response.putTrailer("grpc-status", "0")
+                    .end(Buffer.buffer(HexFormat.of().parseHex(message)));
         }
     }
 
@@ -52,7 +55,12 @@ final class GrpcCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', SERVING", "db, NOT_SERVING", "other, error 5 unknown", "web, the response is not gRPC; its HTTP status is 404"})
+    @CsvSource({
+        "'', SERVING",
+        "db, NOT_SERVING",
+        "other, error 5 unknown",
+        "web, the response is not gRPC; its HTTP status is 404"
+    })
     void reportsTheStatusOfTheService(String service, String status) throws Exception {
         Request request = new Request("http", "POST", service, new TreeMap<>(), "", false);
         assertEquals(status, GrpcCheck.status(request, InetSocketAddress.createUnresolved("127.0.0.1", port), 60_000));

@@ -99,7 +99,8 @@ final class HttpCheckTest {
             assertEquals(204, new HttpCheck(trusting, 60_000).status(uri));
             assertThrows(SSLHandshakeException.class, () -> new HttpCheck(POST, 60_000).status(uri));
 
-            System.setProperty("javax.net.ssl.trustStore", directory.resolve("keys.p12").toString());
+            System.setProperty(
+                    "javax.net.ssl.trustStore", directory.resolve("keys.p12").toString());
             System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
             assertEquals(204, new HttpCheck(POST, 60_000).status(uri));
             URI otherName = URI.create("https://localhost:" + port);
@@ -117,7 +118,8 @@ final class HttpCheckTest {
         String keytool =
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
         List<String> command = new ArrayList<>(List.of(keytool, "-genkeypair", "-keyalg", "EC", "-dname", "CN=shop"));
-        command.addAll(List.of("-ext", "san=ip:127.0.0.1,dns:shop.test", "-keystore", file.toString(), "-storepass", PASSWORD));
+        command.addAll(List.of(
+                "-ext", "san=ip:127.0.0.1,dns:shop.test", "-keystore", file.toString(), "-storepass", PASSWORD));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output);

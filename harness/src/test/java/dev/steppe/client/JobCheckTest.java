@@ -49,7 +49,6 @@ final class JobCheckTest {
             UNSUPPORTED | the volume "data", which its group | '' | volume_mount {; volume = "data"; destination = "/d"; }
             INVALID     | no signal "SIGNOPE" | '' | kill_signal = "SIGNOPE"
             INVALID     | check.command | '' | service {; check { type = "script" }; }
-            UNSUPPORTED | is grpc | service {; port = "80"; check { type = "grpc" }; } | ''
             UNSUPPORTED | so the check can never pass | service {; port = "web"; check { type = "tcp" }; } | ''
             UNSUPPORTED | service.connect | service {; connect {; sidecar_service {}; }; } | ''
             UNSUPPORTED | task "t": vault needs Vault | '' | vault {}
@@ -65,13 +64,13 @@ final class JobCheckTest {
             UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ if }}"; }
             UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ key `k` }}"; }
             UNSUPPORTED | leads out | '' | template { destination = "${NOMAD_ALLOC_DIR}/logs/a" }
-            UNSUPPORTED | reads variable db | '' | template {; destination = "a"; data = "{{ nomadVar `db` }}"; }
+            UNSUPPORTED | reads the variable db@other | '' | template {; destination = "a"; data = "{{ nomadVar `db@other` }}"; }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "git::https://example.com/a" }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "s3://${meta.bucket}/a" }
             IGNORED     | "web" is not registered in Consul | service { name = "web" } | ''
             IGNORED     | "web" is not registered in any catalog | service {; name = "web"; provider = "nomad"; } | ''
             IGNORED     | service.tags (Services[0].Tags) has no effect | service { tags = ["a"] } | ''
-            IGNORED     | check.address_mode | service {; port = "80"; check {; type = "tcp"; address_mode = "driver"; }; } | ''
+            IGNORED     | check.address_mode | service {; port = "80"; check {; type = "tcp"; address_mode = "alloc"; }; } | ''
             IGNORED     | header.Connection | service {; port = "80"; check {; type = "http"; header { Connection = ["a"] }; }; } | ''
             IGNORED     | network.dns has no effect | network {; dns { servers = ["192.0.2.1"] }; } | driver = "exec"; config { command = "a" }
             IGNORED     | ephemeral_disk.sticky | ephemeral_disk { sticky = true } | ''
@@ -80,7 +79,6 @@ final class JobCheckTest {
             IGNORED     | restart.render_templates | restart { render_templates = true } | ''
             IGNORED     | action (Actions) has no effect | '' | action "a" { command = "b" }
             IGNORED     | logs.max_files | '' | logs { max_files = 0 }
-            IGNORED     | reads .Parent | '' | template {; destination = "a"; data = "{{ (nomadVar `nomad/jobs`).Parent }}"; }
             IGNORED     | uses attr.consul.version | '' | template {; destination = "a"; data = "{{ env `attr.consul.version` }}"; }
             IGNORED     | uses attr.platform.aws.ami-id | '' | env { A = "${attr.platform.aws.ami-id}" }
             IGNORED     | uses NOMAD_PORT_htpp | '' | env { A = "${NOMAD_PORT_htpp}" }
@@ -116,7 +114,7 @@ final class JobCheckTest {
             '' | driver = "plugin"; config { anything = 1 }
             '' | driver = "docker"; config {; image = "a:1"; privileged = true; volumes = ["/etc:/etc"]; }
             '' | artifact {; source = "https://${meta.host}/${attr.cpu.arch}.zip"; options { checksum = "sha256:${meta.sum}" }; }
-            '' | template {; destination = "${NOMAD_SECRETS_DIR}/a"; data = "{{ nomadVar `nomad/jobs/j/g/t` }}"; }
+            '' | template {; destination = "${NOMAD_SECRETS_DIR}/a"; data = "{{ nomadVar `shared/db` }}"; }
             network {; port "a-b" {}; } | env {; A = "/usr/local/${NOMAD_PORT_a-b}"; B = "${NOMAD_MEMORY_LIMIT}"; }
             """)
     void findsNothingInWhatWorks(String group, String task) {

@@ -111,6 +111,35 @@ final class TemplateUpdateTest {
         assertEquals("up\n", fixture.output(id, "main"));
     }
 
+    @Test
+    void aTaskWaitsForItsVariableAlsoOverARestartOfTheClient() throws Exception {
+        fixture.reports.variables(Map.of());
+        AllocationId id = run("cat local/word; exec sleep 600", "");
+        fixture.await(
+                id,
+                update -> update.tasks().get("main").events().stream()
+                        .anyMatch(event -> event.message().startsWith("Missing: the variable " + PATH)));
+        fixture.restart(() -> {});
+        fixture.await(id, ClientStatus.PENDING);
+        change(id, "late");
+        fixture.awaitOutput(id, "main", "W=late\n");
+        fixture.await(
+                id,
+                update -> update.status() == ClientStatus.RUNNING
+                        && update.tasks().get("main").restarts() == 0);
+    }
+
+    @Test
+    void changesSettleBeforeTheFileIsWritten() throws Exception {
+        AllocationId id = run("cat local/word; exec sleep 600", ", 'Splay': 0, 'Wait': {'Min': '1h', 'Max': '2h'}");
+        fixture.awaitOutput(id, "main", "W=one\n");
+        change(id, "two");
+        fixture.client().signal(id, "main", "SIGCONT").toCompletableFuture().get();
+        assertEquals("W=one\n", Files.readString(file(id, "word")));
+        change(id, "three");
+        fixture.advanceUntil(TimeUnit.HOURS.toMillis(1), () -> fixture.output(id, "main"), "W=one\nW=three\n"::equals);
+    }
+
     /** The client ends after it has written the file, and before the task has learnt of it. */
     @Test
     void theNextClientLetsTheTaskKnow() throws Exception {

@@ -163,15 +163,29 @@ public final class ClientSession implements Agent, ClientListener {
     @Override
     public void changed(AllocationUpdate update) {
         changes.put(update.id(), update);
+        if (update.status().isTerminal()) {
+            variableWatch.forget(update.id());
+        }
     }
 
     @Override
     public CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id) {
+        return variables(id, List.of());
+    }
+
+    @Override
+    public CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id, String path) {
+        return variables(id, List.of(path));
+    }
+
+    private CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id, List<String> paths) {
         CompletableFuture<Map<String, Map<String, String>>> answered = new CompletableFuture<>();
-        boolean isPosted =
-                servers.post(() -> servers.ask(requestId -> new GatewayMessage.ReadVariables(requestId, id), answer -> {
+        boolean isPosted = servers.post(() ->
+                servers.ask(requestId -> new GatewayMessage.ReadVariables(requestId, id, paths), answer -> {
                     try {
-                        answered.complete(itemsOf(answer));
+                        Map<String, Map<String, String>> items = itemsOf(answer);
+                        variableWatch.add(id, paths);
+                        answered.complete(items);
                     } catch (DriverFault fault) {
                         answered.completeExceptionally(fault);
                     }

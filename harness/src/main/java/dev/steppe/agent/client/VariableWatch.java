@@ -1,21 +1,26 @@
 package dev.steppe.agent.client;
 
 import dev.steppe.client.ClientRuntime;
+import dev.steppe.client.TemplateVariables;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.cluster.ServerRequests;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.VariablesMark;
 import dev.steppe.model.placement.AllocationId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
  * Learns from the servers when tasks of this machine may read other variables, and hands these to the client. One
- * request waits at the leader, however many tasks there are. Owned by the thread of the session; only {@link #want} is
- * called by another one.
+ * request waits at the leader, however many tasks there are. Owned by the thread of the session; {@link #want} and
+ * {@link #forget} are called by another one.
  */
 final class VariableWatch {
     private static final long RETRY_MS = 500;
@@ -31,6 +36,8 @@ final class VariableWatch {
     private Set<AllocationId> watched = Set.of();
     /** What the client knows of each. */
     private final Map<AllocationId, Long> marks = new TreeMap<>();
+    /** The paths outside of its job's that each allocation has read. */
+    private final Map<AllocationId, SortedSet<String>> paths = new ConcurrentHashMap<>();
 
     private long requestCount;
     private boolean isWaiting;
@@ -47,6 +54,24 @@ final class VariableWatch {
         wanted = allocations;
     }
 
+    /** Also watches these paths for the allocation, whenever it is wanted. */
+    void add(AllocationId allocation, List<String> read) throws DriverFault {
+        for (String path : read) {
+            SortedSet<String> known = paths.computeIfAbsent(allocation, absent -> new TreeSet<>());
+            if (known.size() == TemplateVariables.PATHS_MAX && !known.contains(path)) {
+                throw DriverFault.lasting("the templates of an allocation read more than " + TemplateVariables.PATHS_MAX
+                        + " variables; put more items into each");
+            } else if (known.add(path)) {
+                isWaiting = false; // The request that waits lacks the path.
+            }
+        }
+    }
+
+    /** The allocation has ended. */
+    void forget(AllocationId allocation) {
+        paths.remove(allocation);
+    }
+
     int doWork(ClientRuntime client) {
         Set<AllocationId> now = wanted;
         if (now.isEmpty() || (isWaiting && now.equals(watched)) || openReadCount > 0 || clockMs.getAsLong() < dueMs) {
@@ -56,7 +81,10 @@ final class VariableWatch {
         marks.keySet().retainAll(now);
         List<VariablesMark> known = now.stream()
                 .sorted()
-                .map(id -> new VariablesMark(id, marks.getOrDefault(id, 0L)))
+                .map(id -> new VariablesMark(
+                        id,
+                        marks.getOrDefault(id, 0L),
+                        List.copyOf(paths.getOrDefault(id, Collections.emptySortedSet()))))
                 .toList();
         long number = ++requestCount;
         isWaiting = true;

@@ -1,11 +1,11 @@
 package dev.steppe.agent.json;
 
-import java.util.function.UnaryOperator;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * What a client reads of a group: the members of the job file that the scheduler does not interpret, with their
@@ -186,7 +186,8 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
                     rightDelimiter,
                     isEnvironment,
                     isOnce,
-                    change, Settling.NONE);
+                    change,
+                    Settling.NONE);
         }
     }
 
@@ -260,13 +261,51 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
         }
 
         /** A check at the node's address. */
-        public Check(String name, String kind, String portLabel, String task, Request request, List<String> command, long intervalMs, long timeoutMs, int passesNeeded, int failuresNeeded, Effect effect, CheckRestart restart) {
-            this(name, kind, portLabel, task, request, command, intervalMs, timeoutMs, passesNeeded, failuresNeeded, effect, restart, false);
+        public Check(
+                String name,
+                String kind,
+                String portLabel,
+                String task,
+                Request request,
+                List<String> command,
+                long intervalMs,
+                long timeoutMs,
+                int passesNeeded,
+                int failuresNeeded,
+                Effect effect,
+                CheckRestart restart) {
+            this(
+                    name,
+                    kind,
+                    portLabel,
+                    task,
+                    request,
+                    command,
+                    intervalMs,
+                    timeoutMs,
+                    passesNeeded,
+                    failuresNeeded,
+                    effect,
+                    restart,
+                    false);
         }
 
         /** The same check with {@code replacement} applied to each text that may have targets. */
         public Check replaced(UnaryOperator<String> replacement) {
-            return new Check(replacement.apply(name), kind, replacement.apply(portLabel), task, request.replaced(replacement), command.stream().map(replacement).toList(), intervalMs, timeoutMs, passesNeeded, failuresNeeded, effect, restart, isAtTask);
+            return new Check(
+                    replacement.apply(name),
+                    kind,
+                    replacement.apply(portLabel),
+                    task,
+                    request.replaced(replacement),
+                    command.stream().map(replacement).toList(),
+                    intervalMs,
+                    timeoutMs,
+                    passesNeeded,
+                    failuresNeeded,
+                    effect,
+                    restart,
+                    isAtTask);
         }
     }
 
@@ -306,14 +345,28 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             boolean isTrusting,
             String serverName) {
         /** A request to a server whose certificate has its address. */
-        public Request(String protocol, String method, String path, SortedMap<String, List<String>> headers, String body, boolean isTrusting) {
+        public Request(
+                String protocol,
+                String method,
+                String path,
+                SortedMap<String, List<String>> headers,
+                String body,
+                boolean isTrusting) {
             this(protocol, method, path, headers, body, isTrusting, "");
         }
 
         private Request replaced(UnaryOperator<String> replacement) {
             SortedMap<String, List<String>> replaced = new TreeMap<>();
-            headers.forEach((name, values) -> replaced.put(replacement.apply(name), values.stream().map(replacement).toList()));
-            return new Request(replacement.apply(protocol), replacement.apply(method), replacement.apply(path), replaced, replacement.apply(body), isTrusting, replacement.apply(serverName));
+            headers.forEach((name, values) -> replaced.put(
+                    replacement.apply(name), values.stream().map(replacement).toList()));
+            return new Request(
+                    replacement.apply(protocol),
+                    replacement.apply(method),
+                    replacement.apply(path),
+                    replaced,
+                    replacement.apply(body),
+                    isTrusting,
+                    replacement.apply(serverName));
         }
     }
 }

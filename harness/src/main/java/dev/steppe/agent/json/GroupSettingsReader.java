@@ -1,6 +1,5 @@
 package dev.steppe.agent.json;
 
-import dev.steppe.agent.json.GroupSettings.Settling;
 import dev.steppe.agent.json.GroupSettings.Artifact;
 import dev.steppe.agent.json.GroupSettings.Change;
 import dev.steppe.agent.json.GroupSettings.Check;
@@ -12,6 +11,7 @@ import dev.steppe.agent.json.GroupSettings.Mount;
 import dev.steppe.agent.json.GroupSettings.Request;
 import dev.steppe.agent.json.GroupSettings.Restart;
 import dev.steppe.agent.json.GroupSettings.Service;
+import dev.steppe.agent.json.GroupSettings.Settling;
 import dev.steppe.agent.json.GroupSettings.Template;
 import dev.steppe.agent.json.JobBlocks.BlockType;
 import dev.steppe.agent.json.JobFinding.Severity;
@@ -342,7 +342,10 @@ public final class GroupSettingsReader {
     private Check check(ObjectReader check, CheckDefaults defaults) {
         String kind = check.keyword("Type", "");
         if (!List.of("tcp", "http", "grpc", "script").contains(kind)) {
-            check.problem("Type", "is " + (kind.isEmpty() ? "missing" : JsonText.printable(kind)) + "; clients know tcp, http, grpc and script");
+            check.problem(
+                    "Type",
+                    "is " + (kind.isEmpty() ? "missing" : JsonText.printable(kind))
+                            + "; clients know tcp, http, grpc and script");
         }
         List<String> command = new ArrayList<>(List.of(check.text("Command", "")));
         command.addAll(check.texts("Args", List.of()));
@@ -358,7 +361,8 @@ public final class GroupSettingsReader {
                 Math.max(1, check.count("SuccessBeforePassing", 1)),
                 Math.max(1, check.count("FailuresBeforeCritical", 1)),
                 check.word("OnUpdate", Effect.class, defaults.effect()),
-                restart(check.part("CheckRestart"), defaults.restart()), isAtTask(check));
+                restart(check.part("CheckRestart"), defaults.restart()),
+                isAtTask(check));
     }
 
     private static Request request(ObjectReader check, boolean isGrpc) {
@@ -371,15 +375,28 @@ public final class GroupSettingsReader {
         }
         ObjectReader header = check.part("Header");
         header.object().members().keySet().forEach(name -> headers.put(name, header.texts(name, List.of())));
-        return new Request(check.text("Protocol", "http"), check.text("Method", "GET"), check.text("Path", "/"), headers, check.text("Body", ""), isTrusting, serverName);
+        return new Request(
+                check.text("Protocol", "http"),
+                check.text("Method", "GET"),
+                check.text("Path", "/"),
+                headers,
+                check.text("Body", ""),
+                isTrusting,
+                serverName);
     }
 
     private boolean isAtTask(ObjectReader check) {
         String mode = check.keyword("AddressMode", "host");
         if (mode.equals("alloc") || mode.equals("alloc_ipv6")) {
-            add(Severity.IGNORED, check.pathOf("AddressMode"), "is " + mode + ", but allocations have no network of their own: the check connects to the node's address");
+            add(
+                    Severity.IGNORED,
+                    check.pathOf("AddressMode"),
+                    "is " + mode + ", but allocations have no network of their own; the node's address is checked");
         } else if (!mode.equals("host") && !mode.equals("driver")) {
-            add(Severity.IGNORED, check.pathOf("AddressMode"), "is " + JsonText.printable(mode) + " and has no effect; write host or driver");
+            add(
+                    Severity.IGNORED,
+                    check.pathOf("AddressMode"),
+                    "is " + JsonText.printable(mode) + " and has no effect; write host or driver");
         }
         return mode.equals("driver");
     }

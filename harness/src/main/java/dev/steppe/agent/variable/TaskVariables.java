@@ -1,6 +1,7 @@
 package dev.steppe.agent.variable;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.TemplateVariables;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Variable;
@@ -12,13 +13,17 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Reads the variables of tasks: {@code nomad/jobs}, and below it those of the job, the group, and each task of the
- * group.
+ * group. A client gets another variable of the namespace only if a template of the group may read it.
  */
 public final class TaskVariables implements VariableReader {
     private final VariableCipher cipher;
@@ -38,7 +43,12 @@ public final class TaskVariables implements VariableReader {
 
     @Override
     public List<String> keys(JobKey job, TaskGroup group) {
-        return paths(job, group).stream()
+        return keys(job, group, List.of());
+    }
+
+    @Override
+    public List<String> keys(JobKey job, TaskGroup group, List<String> paths) {
+        return Stream.concat(paths(job, group).stream(), paths.stream().limit(TemplateVariables.PATHS_MAX))
                 .map(path -> new VariablePath(job.namespace(), path).key())
                 .toList();
     }
@@ -55,8 +65,16 @@ public final class TaskVariables implements VariableReader {
 
     private Answer answer(Asked asked) {
         List<Variable> found = new ArrayList<>();
+        Set<String> paths = new LinkedHashSet<>(paths(asked.job(), asked.group()));
+        if (!asked.paths().isEmpty()) {
+            Predicate<String> isReadable = TemplateVariables.readableBy(asked.group());
+            asked.paths().stream()
+                    .limit(TemplateVariables.PATHS_MAX)
+                    .filter(isReadable)
+                    .forEach(paths::add);
+        }
         try {
-            for (String path : paths(asked.job(), asked.group())) {
+            for (String path : paths) {
                 String key = new VariablePath(asked.job().namespace(), path).key();
                 KeyValue row = asked.table().apply(key);
                 if (row != null) {

@@ -1,7 +1,5 @@
 package dev.steppe.client.docker;
 
-import java.util.stream.Stream;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.client.docker.EngineClient.Refused;
 import dev.steppe.client.docker.EngineClient.Request;
@@ -17,8 +15,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** A task in a container. Any thread. */
 final class ContainerTask implements RunningTask {
@@ -94,7 +94,8 @@ final class ContainerTask implements RunningTask {
     @Override
     public Optional<String> address() throws DriverFault {
         try {
-            JsonNode networks = engine.ask(Request.get(path("/json")), STATS_MAX_MS).at("/NetworkSettings/Networks");
+            JsonNode networks =
+                    engine.ask(Request.get(path("/json")), STATS_MAX_MS).at("/NetworkSettings/Networks");
             return Stream.of("IPAddress", "GlobalIPv6Address")
                     .flatMap(field -> networks.findValuesAsText(field).stream())
                     .filter(address -> !address.isEmpty())

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /** What the text of a template tells about its inputs, without rendering it. */
 public final class TemplateUses {
     private final List<Call> calls = new ArrayList<>();
-    private final SortedSet<String> fields = new TreeSet<>();
+    private final SortedSet<String> computedCalls = new TreeSet<>();
 
     /**
      * A call whose first argument is a literal text.
@@ -30,9 +30,9 @@ public final class TemplateUses {
         return calls.stream().filter(call -> names.contains(call.function())).toList();
     }
 
-    /** Whether it asks some value for the field {@code name}. */
-    public boolean readsField(String name) {
-        return fields.contains(name);
+    /** Whether some call of {@code function} has a first argument that only a rendering knows. */
+    public boolean computesArgumentOf(String function) {
+        return computedCalls.contains(function);
     }
 
     private void visit(List<Node> nodes, boolean isConditional) {
@@ -55,12 +55,13 @@ public final class TemplateUses {
 
     private void visit(Expression expression, boolean isConditional) {
         if (expression instanceof Expression.Member member) {
-            fields.add(member.name());
             visit(member.of(), isConditional);
         } else if (expression instanceof Expression.Call call
                 && !call.arguments().isEmpty()) {
             if (call.arguments().get(0) instanceof Expression.Constant first && first.value() instanceof String text) {
                 calls.add(new Call(call.function(), text, isConditional));
+            } else {
+                computedCalls.add(call.function());
             }
             boolean mayStop = call.function().equals("and") || call.function().equals("or");
             call.arguments().forEach(argument -> visit(argument, isConditional || mayStop));

@@ -55,12 +55,12 @@ final class GroupSettingsReaderTest {
     void whatClientsDoNotHaveIsAProblem() {
         List<String> problems = new ArrayList<>();
         String services = ", 'Services': [{'Name': 's', 'Connect': {'Native': true},"
-                + " 'Checks': [{'Type': 'grpc'}, {'Type': 'http', 'Interval': 'soon'}]}]";
+                + " 'Checks': [{'Type': 'udp'}, {'Type': 'http', 'Interval': 'soon'}]}]";
         read("service", services, ", 'Vault': {'Role': 'r'}, 'Identities': [{'Name': 'i', 'File': true}]", problems);
         assertEquals(
                 List.of(
                         "Services[0].Connect needs Consul, which clients do not have; remove it",
-                        "Services[0].Checks[0].Type is grpc; clients know tcp, http and script",
+                        "Services[0].Checks[0].Type is udp; clients know tcp, http, grpc and script",
                         "Services[0].Checks[1].Interval is soon; write a time such as 30s or 1h30m",
                         "task t: Vault needs Vault, which clients do not have; remove it",
                         "task t: Identities[0].File needs workload identities, which clients do not have; remove the"

@@ -1,0 +1,93 @@
+package dev.steppe.client;
+
+import dev.steppe.client.driver.RunningTask;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the running process of one task: after its shutdown delay by its signal, and after its time-out by a kill. Owned
+ * by the client's thread.
+ */
+final class TaskStopper {
+    private static final String DEFAULT_SIGNAL = "SIGTERM";
+    private static final long KILL_AGAIN_MS = 10_000;
+
+    private final ClientParts parts;
+    private final TaskRunner task;
+    private final TaskRuns runs;
+    /** The run that is being stopped. */
+    private @Nullable RunningTask stopped;
+
+    private EventLoop.@Nullable Timer timer;
+    private boolean isDelayed;
+    private boolean skipsDelay;
+
+    TaskStopper(ClientParts parts, TaskRunner task, TaskRuns runs) {
+        this.parts = parts;
+        this.task = task;
+        this.runs = runs;
+    }
+
+    /** Sends the signal after the shutdown delay. Does nothing if the run is being stopped already. */
+    void afterDelay(RunningTask run) {
+        long delayMs = task.settings().shutdownDelayMs();
+        if (stopped != null) {
+            return;
+        } else if (skipsDelay || delayMs == 0) {
+            now(run);
+            return;
+        }
+        stopped = run;
+        isDelayed = true;
+        schedule(delayMs, () -> now(run));
+        task.changed();
+    }
+
+    /** Ends the delay, or omits it if it has not begun. */
+    void skipDelay() {
+        skipsDelay = true;
+        if (isDelayed && stopped != null) {
+            now(stopped);
+        }
+    }
+
+    /** Sends the signal. */
+    void now(RunningTask run) {
+        stopped = run;
+        isDelayed = false;
+        long timeoutMs =
+                Math.min(task.life().killTimeoutMs(), parts.config().settings().killTimeoutMaxMs());
+        String signal = task.settings().killSignal().isEmpty()
+                ? DEFAULT_SIGNAL
+                : task.settings().killSignal();
+        runs.call(
+                () -> {
+                    run.stop(signal);
+                    return "";
+                },
+                (done, fault) -> {
+                    if (fault != null && run.equals(stopped)) {
+                        kill(run);
+                    }
+                });
+        schedule(timeoutMs, () -> kill(run));
+        task.record("Killing", "Sent interrupt. Waiting " + (timeoutMs + 999) / 1_000 + "s before force killing");
+    }
+
+    /** The run has ended. */
+    void ended() {
+        parts.loop().cancel(timer);
+        stopped = null;
+        isDelayed = false;
+    }
+
+    /** Kills the run until it has ended: its driver may be out of reach for a while. */
+    private void kill(RunningTask run) {
+        schedule(KILL_AGAIN_MS, () -> kill(run));
+        runs.killLater(run);
+    }
+
+    private void schedule(long delayMs, Runnable action) {
+        parts.loop().cancel(timer);
+        timer = parts.loop().after(delayMs, action);
+    }
+}
