@@ -70,6 +70,8 @@ public final class CommandFormats {
 
     public static final CommandFormat<CommitPlans> COMMIT_PLANS = format(CommitPlans.class, CommandWriter::commitPlans);
     public static final CommandFormat<SubmitJobs> SUBMIT_JOBS = format(SubmitJobs.class, CommandWriter::submitJobs);
+    public static final CommandFormat<Command.SubmitJobsWithSources> SUBMIT_JOBS_WITH_SOURCES =
+            format(Command.SubmitJobsWithSources.class, CommandWriter::submitJobsWithSources);
     public static final CommandFormat<RegisterNodes> REGISTER_NODES =
             format(RegisterNodes.class, CommandWriter::registerNodes);
     public static final CommandFormat<SetNodeStatus> SET_NODE_STATUS =
@@ -398,14 +400,23 @@ public final class CommandFormats {
             },
             in -> new DeregisterJob(BasicCodecs.JOB_KEY.take(in), in.flag(), in.number(), in.flag()));
 
-    public static final CommandFormat<DispatchWithPriority> DISPATCH_WITH_PRIORITY = rare(
-            33,
-            DispatchWithPriority.class,
+    private static final ValueCodec<DispatchWithPriority> PRIORITIZED_DISPATCH = ValueCodec.of(
             (command, out) -> {
                 DISPATCH.put(command.dispatch(), out);
                 out.text(command.name()).var(command.priority());
             },
             in -> new DispatchWithPriority(DISPATCH.take(in), in.text(), in.number()));
+
+    public static final CommandFormat<DispatchWithPriority> DISPATCH_WITH_PRIORITY =
+            rare(33, DispatchWithPriority.class, PRIORITIZED_DISPATCH::put, PRIORITIZED_DISPATCH::take);
+
+    private static final ValueCodec<List<DispatchWithPriority>> DISPATCHES = PRIORITIZED_DISPATCH.rows();
+
+    public static final CommandFormat<Command.DispatchJobs> DISPATCH_JOBS = rare(
+            45,
+            Command.DispatchJobs.class,
+            (command, out) -> DISPATCHES.put(command.dispatches(), out),
+            in -> new Command.DispatchJobs(DISPATCHES.take(in)));
 
     public static final CommandFormat<CancelDrain> CANCEL_DRAIN = rare(
             34,

@@ -68,6 +68,10 @@ final class CommandWriter {
         return offset + submissions.encode(command, buffer, offset);
     }
 
+    int submitJobsWithSources(Command.SubmitJobsWithSources command, MutableDirectBuffer buffer, int offset) {
+        return offset + submissions.encode(command, buffer, offset);
+    }
+
     int collect(Collect command, MutableDirectBuffer buffer, int offset) {
         return CollectCodec.encode(command, buffer, offset);
     }

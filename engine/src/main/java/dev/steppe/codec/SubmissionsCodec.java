@@ -1,7 +1,10 @@
 package dev.steppe.codec;
 
+import dev.steppe.command.Command;
 import dev.steppe.command.Command.SubmitJob;
 import dev.steppe.command.Command.SubmitJobs;
+import dev.steppe.command.Command.SubmitJobsWithSources;
+import dev.steppe.command.Command.SubmitWithSource;
 import dev.steppe.command.sbe.MessageHeaderEncoder;
 import dev.steppe.command.sbe.SubmitJobsDecoder;
 import dev.steppe.command.sbe.SubmitJobsEncoder;
@@ -20,6 +23,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * bytes have in common with those of the job before: jobs that are submitted together are mostly alike.
  */
 final class SubmissionsCodec {
+    /** Stands before the number of jobs if each job is followed by its source. */
+    private static final int HAS_SOURCES = -1;
+
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final JobEncoder encoder = new JobEncoder();
     private final WordTable names = new WordTable();
@@ -58,17 +64,29 @@ final class SubmissionsCodec {
 
     /** Writes {@code command}; returns the number of bytes. */
     int encode(SubmitJobs command, MutableDirectBuffer buffer, int offset) {
+        beginWriting(buffer, offset).var(command.jobs().size());
+        for (SubmitJob job : command.jobs()) {
+            put(job);
+        }
+        return writer.offset() - offset;
+    }
+
+    int encode(SubmitJobsWithSources command, MutableDirectBuffer buffer, int offset) {
+        beginWriting(buffer, offset).var(HAS_SOURCES).var(command.jobs().size());
+        for (SubmitWithSource job : command.jobs()) {
+            put(job.submission());
+            BasicCodecs.OPAQUE.put(job.source(), writer);
+        }
+        return writer.offset() - offset;
+    }
+
+    private WireWriter beginWriting(MutableDirectBuffer buffer, int offset) {
         begin();
-        writer.begin(
+        return writer.begin(
                 buffer,
                 new SubmitJobsEncoder()
                         .wrapAndApplyHeader(buffer, offset, header)
                         .limit());
-        writer.var(command.jobs().size());
-        for (SubmitJob one : command.jobs()) {
-            put(one);
-        }
-        return writer.offset() - offset;
     }
 
     private void put(SubmitJob one) {
@@ -88,20 +106,29 @@ final class SubmissionsCodec {
     }
 
     /** Reads the command of {@code length} bytes that {@code cursor} has opened. */
-    SubmitJobs decode(WireCursor cursor, DirectBuffer buffer, int offset, int length) throws MalformedBytes {
+    Command decode(WireCursor cursor, DirectBuffer buffer, int offset, int length) throws MalformedBytes {
         cursor.block(SubmitJobsDecoder.BLOCK_LENGTH);
         begin();
         int headerBytes = MessageHeaderEncoder.ENCODED_LENGTH;
         reader.begin(buffer, offset + headerBytes, length - headerBytes);
         latestJobs.clear();
-        int jobCount = reader.count(8);
-        List<SubmitJob> jobs = new ArrayList<>(jobCount);
-        for (int i = 0; i < jobCount; i++) {
-            jobs.add(take());
-        }
-        reader.end();
         nextHash = 0;
-        return new SubmitJobs(jobs);
+        int startOffset = reader.offset();
+        Command command = reader.var() == HAS_SOURCES
+                ? new SubmitJobsWithSources(
+                        takeAll(reader, in -> new SubmitWithSource(take(), BasicCodecs.OPAQUE.take(in))))
+                : new SubmitJobs(takeAll(reader.moveTo(startOffset), in -> take()));
+        reader.end();
+        return command;
+    }
+
+    private static <T> List<T> takeAll(WireReader in, ValueCodec.Taker<T> taker) throws MalformedBytes {
+        int jobCount = in.count(8);
+        List<T> jobs = new ArrayList<>(jobCount);
+        for (int i = 0; i < jobCount; i++) {
+            jobs.add(taker.take(in));
+        }
+        return jobs;
     }
 
     private SubmitJob take() throws MalformedBytes {

@@ -395,6 +395,17 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Starts several children, each as if alone, in this order. The leader collects them, so that they cost one entry.
+     * Each has a name; a priority of 0 is that of its parent.
+     */
+    record DispatchJobs(List<DispatchWithPriority> dispatches) implements Command {
+        /** Takes an ordered copy. */
+        public DispatchJobs {
+            dispatches = Required.list("DispatchJobs.dispatches", dispatches);
+        }
+    }
+
     /** Starts the child of a periodic job for one launch time, Unix milliseconds; skipped if that child exists. */
     record LaunchPeriodic(JobKey parent, long launchTimeMs) implements OfOperator {}
 
@@ -544,7 +555,18 @@ public sealed interface Command {
         }
     }
 
-    /** The same, and its evaluation has {@code evalPriority} instead of the job's priority. The source may be empty. */
+    /** {@link SubmitJobs}, each with its source, which may be empty. */
+    record SubmitJobsWithSources(List<SubmitWithSource> jobs) implements Command {
+        /** Takes an ordered copy. */
+        public SubmitJobsWithSources {
+            jobs = Required.list("SubmitJobsWithSources.jobs", jobs);
+        }
+    }
+
+    /**
+     * {@link SubmitWithSource}, whose evaluation has {@code evalPriority} instead of the job's priority. The source may
+     * be empty.
+     */
     record SubmitWithPriority(SubmitWithSource submission, int evalPriority) implements OfOperator {
         /** Refuses null. */
         public SubmitWithPriority {

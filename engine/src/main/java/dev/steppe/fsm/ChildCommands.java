@@ -53,6 +53,19 @@ final class ChildCommands {
                 : dispatch(entry, new Command.DispatchNamed(dispatch, command.name()), command.priority());
     }
 
+    /** Creates several children with chosen names. */
+    CommandOutcome dispatch(EntryTx entry, Command.DispatchJobs command) {
+        if (!entry.state().follows(ApplyRule.DISPATCHES_SHARE_ENTRIES)) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "dispatch several jobs at once");
+        }
+        return JobCommands.each(entry, command.dispatches(), next -> {
+            Refusal refusal = next.priority() == 0 ? null : CommandRules.priority(next.priority());
+            return refusal != null
+                    ? entry.refused(refusal)
+                    : dispatch(entry, new Command.DispatchNamed(next.dispatch(), next.name()), next.priority());
+        });
+    }
+
     private CommandOutcome dispatch(EntryTx entry, Command.DispatchNamed command, int priority) {
         if (!entry.state().follows(ApplyRule.DISPATCHES_HAVE_NAMES)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");

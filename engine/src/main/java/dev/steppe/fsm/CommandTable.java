@@ -27,6 +27,9 @@ public final class CommandTable {
                     .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
                     .validatedBy((command, context) -> CommandRules.submission(command.submission(), context))
                     .appliedWith(JobRecords::submit),
+            row(CommandFormats.SUBMIT_JOBS_WITH_SOURCES, Role.LEADER)
+                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
+                    .appliedWith(JobRecords::submitAll),
             row(CommandFormats.STOP_JOB, Role.JOB_OWNER)
                     .validatedBy(CommandRules::stop)
                     .appliedBy((entry, command) -> JobCommands.stop(entry, command.job())),
@@ -60,6 +63,9 @@ public final class CommandTable {
             row(CommandFormats.DISPATCH_WITH_PRIORITY, Role.JOB_OWNER)
                     .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "dispatch a job with a priority")
                     .validatedBy((command, context) -> CommandRules.priority(command.priority()))
+                    .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
+            row(CommandFormats.DISPATCH_JOBS, Role.LEADER)
+                    .since(ApplyRule.DISPATCHES_SHARE_ENTRIES, "dispatch several jobs at once")
                     .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
             row(CommandFormats.LAUNCH_PERIODIC, Role.OPERATOR)
                     .appliedWith((handlers, entry, command) -> handlers.children.launch(entry, command)),

@@ -21,6 +21,7 @@ import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -60,13 +61,18 @@ final class JobCommands {
 
     /** Registers several jobs. */
     CommandOutcome submit(EntryTx entry, Command.SubmitJobs command) {
-        if (command.jobs().size() > EntryTx.IDS_MAX) {
+        return each(entry, command.jobs(), job -> submit(entry, job));
+    }
+
+    /** Applies the commands of an entry in order; each creates at most one evaluation. */
+    static <C> CommandOutcome each(EntryTx entry, List<C> commands, Function<C, CommandOutcome> handler) {
+        if (commands.size() > EntryTx.IDS_MAX) {
             return entry.refused(
-                    RefusalCode.ENTRY_TOO_LARGE, command.jobs().size(), "jobs", EntryTx.IDS_MAX, "submit in parts");
+                    RefusalCode.ENTRY_TOO_LARGE, commands.size(), "jobs", EntryTx.IDS_MAX, "submit in parts");
         }
-        List<CommandOutcome> outcomes = new ArrayList<>(command.jobs().size());
-        for (Command.SubmitJob one : command.jobs()) {
-            outcomes.add(submit(entry, one));
+        List<CommandOutcome> outcomes = new ArrayList<>(commands.size());
+        for (C command : commands) {
+            outcomes.add(handler.apply(command));
         }
         return new CommandOutcome.JobsRegistered(entry.index(), outcomes);
     }

@@ -33,7 +33,13 @@ final class JobRecords {
         return outcome;
     }
 
-    /** The same; the evaluation gets its priority before any view shows it. */
+    static CommandOutcome submitAll(CommandHandlers handlers, EntryTx entry, Command.SubmitJobsWithSources command) {
+        return commitsTogether(entry)
+                ? JobCommands.each(entry, command.jobs(), job -> submit(handlers, entry, job))
+                : entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
+    }
+
+    /** Submits the job with its source; the evaluation gets its priority before any view shows it. */
     static CommandOutcome submitWithPriority(
             CommandHandlers handlers, EntryTx entry, Command.SubmitWithPriority command) {
         Refusal refusal = CommandRules.priority(command.evalPriority());

@@ -161,10 +161,10 @@ public final class RequestHandler {
             submissions.flush();
             FederationState.Submission submission = new FederationState.Submission(submit.job(), submit.submitTimeMs());
             federation.submit(submit.requestId(), submission.withSource(stagedSource(submit.source())), answered);
-        } else if (ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(level) && fits(submit.source(), 1)) {
-            propose(submit.requestId(), new Command.SubmitWithSource(command, submit.source()), answered);
         } else if (ApplyRule.SUBMISSIONS_SHARE_ENTRIES.holdsAt(level)) {
-            submissions.add(submit.requestId(), command, validator.checkedBytes(), answered);
+            boolean isCarried = ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(level) && fits(submit.source(), 1);
+            Opaque source = isCarried ? submit.source() : Opaque.NONE;
+            submissions.submit(submit.requestId(), command, source, validator.checkedBytes(), answered);
         } else {
             propose(submit.requestId(), command, answered);
         }
@@ -216,6 +216,13 @@ public final class RequestHandler {
             reports.add(propose.requestId(), report, view, answered);
         } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
             taskStates.add(propose.requestId(), write, answered);
+        } else if (ApplyRule.DISPATCHES_SHARE_ENTRIES.holdsAt(level)
+                && command instanceof Command.DispatchNamed named) {
+            var dispatch = new Command.DispatchWithPriority(named.dispatch(), named.name(), 0);
+            submissions.dispatch(propose.requestId(), dispatch, validator.checkedBytes(), answered);
+        } else if (command instanceof Command.DispatchWithPriority dispatch
+                && !dispatch.name().isEmpty()) {
+            submissions.dispatch(propose.requestId(), dispatch, validator.checkedBytes(), answered);
         } else {
             propose(propose.requestId(), command, answered);
         }

@@ -1,11 +1,15 @@
 package dev.steppe.leader;
 
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.DispatchWithPriority;
 import dev.steppe.command.Command.SubmitJob;
 import dev.steppe.command.Command.SubmitJobs;
+import dev.steppe.command.Command.SubmitWithSource;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.JobsRegistered;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,9 +17,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Jobs that are about to be proposed. While several entries with jobs are on their way, those that arrive wait, and go
- * together in the next one: many jobs then cost few entries, and a single one waits for nobody. Owned by the leader
- * agent.
+ * Jobs that are about to be proposed: submitted ones, with or without their sources, and dispatched ones. While several
+ * entries with jobs are on their way, those that arrive wait, and go together in the next one: many jobs then cost few
+ * entries, and a single one waits for nobody. Owned by the leader agent.
  */
 final class SubmissionQueue {
     /** Jobs of one entry. */
@@ -30,7 +34,17 @@ final class SubmissionQueue {
     private long waitingBytes;
     private int openCount;
 
-    private record Waiting(long requestId, SubmitJob job, Consumer<Answer> answered) {}
+    private record Waiting(long requestId, Command command, Consumer<Answer> answered) {
+        boolean isDispatch() {
+            return command instanceof DispatchWithPriority;
+        }
+
+        SubmitWithSource withSource() {
+            return command instanceof SubmitJob job
+                    ? new SubmitWithSource(job, Opaque.NONE)
+                    : (SubmitWithSource) command;
+        }
+    }
 
     /** {@code bytesMax}: longest command with several jobs. */
     SubmissionQueue(Proposals proposals, int bytesMax) {
@@ -38,14 +52,26 @@ final class SubmissionQueue {
         this.bytesMax = bytesMax;
     }
 
-    /** Queues a job that was validated, and whose command takes {@code lengthBytes}. */
-    void add(long requestId, SubmitJob job, int lengthBytes, Consumer<Answer> answered) {
+    /** Queues a job that was validated, and whose command takes {@code lengthBytes} without the source. */
+    void submit(long requestId, SubmitJob job, Opaque source, int lengthBytes, Consumer<Answer> answered) {
+        Command command = source.lengthBytes() == 0 ? job : new SubmitWithSource(job, source);
+        add(new Waiting(requestId, command, answered), job.job().key(), lengthBytes + source.lengthBytes());
+    }
+
+    /** Queues a dispatch that was validated, and that names its child. */
+    void dispatch(long requestId, DispatchWithPriority dispatch, int lengthBytes, Consumer<Answer> answered) {
+        JobKey child = new Command.DispatchNamed(dispatch.dispatch(), dispatch.name()).child();
+        add(new Waiting(requestId, dispatch, answered), child, lengthBytes);
+    }
+
+    private void add(Waiting next, JobKey key, int lengthBytes) {
         boolean fits = waiting.size() < JOBS_MAX && waitingBytes + lengthBytes <= bytesMax;
-        if (!fits || !keys.add(job.job().key())) {
+        boolean isOfSameKind = waiting.isEmpty() || waiting.get(0).isDispatch() == next.isDispatch();
+        if (!fits || !isOfSameKind || !keys.add(key)) {
             flush();
-            keys.add(job.job().key());
+            keys.add(key);
         }
-        waiting.add(new Waiting(requestId, job, answered));
+        waiting.add(next);
         waitingBytes += lengthBytes;
     }
 
@@ -68,8 +94,25 @@ final class SubmissionQueue {
         waitingBytes = 0;
         keys.clear();
         openCount++;
-        List<SubmitJob> jobs = batch.stream().map(Waiting::job).toList();
-        proposals.propose(jobs.size() == 1 ? jobs.get(0) : new SubmitJobs(jobs), new BatchHandler(batch));
+        proposals.propose(commandOf(batch), new BatchHandler(batch));
+    }
+
+    private static Command commandOf(List<Waiting> batch) {
+        List<SubmitJob> jobs = new ArrayList<>(batch.size());
+        for (Waiting next : batch) {
+            if (next.command() instanceof SubmitJob job) {
+                jobs.add(job);
+            }
+        }
+        if (jobs.size() == batch.size()) {
+            return jobs.size() == 1 ? jobs.get(0) : new SubmitJobs(jobs);
+        }
+        return batch.get(0).isDispatch()
+                ? new Command.DispatchJobs(batch.stream()
+                        .map(next -> (DispatchWithPriority) next.command())
+                        .toList())
+                : new Command.SubmitJobsWithSources(
+                        batch.stream().map(Waiting::withSource).toList());
     }
 
     /** Answers those whose jobs were in one entry. */

@@ -183,6 +183,8 @@ final class CommandGoldenTest {
                         new SubmitJob(job(), Command.ANY_INDEX, 1_764_000_000_000L),
                         new SubmitJob(
                                 job().named(JobKey.of("shop-2"), "shop-2").withPriority(51), 7, 1_764_000_000_003L))),
+                new Command.SubmitJobsWithSources(
+                        List.of(new Command.SubmitWithSource(new SubmitJob(job(), 41, 61_000), Opaque.of("{}")))),
                 new StopJob(SHOP),
                 new CreateEvaluations(List.of(new Asked(SHOP, Evaluation.Trigger.FAILED_FOLLOW_UP, 61_000, 9))),
                 new CommitPlans(4, List.of(new CommitPlans.Numbered(12, plan()))),
@@ -269,6 +271,11 @@ final class CommandGoldenTest {
                         new Command.DispatchJob(SHOP, new TreeMap<>(Map.of("who", "me")), Opaque.of("text"), 9),
                         "once",
                         70),
+                new Command.DispatchJobs(List.of(
+                        new Command.DispatchWithPriority(
+                                new Command.DispatchJob(SHOP, new TreeMap<>(), Opaque.NONE, 9), "a", 0),
+                        new Command.DispatchWithPriority(
+                                new Command.DispatchJob(SHOP, new TreeMap<>(), Opaque.NONE, 9), "b", 70))),
                 new Command.CancelDrain(
                         new Command.SetEligibility(List.of("node-1"), NodeRow.Eligibility.ELIGIBLE),
                         new TreeMap<>(Map.of("message", "done"))),

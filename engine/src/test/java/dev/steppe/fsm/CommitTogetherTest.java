@@ -61,6 +61,23 @@ final class CommitTogetherTest {
     }
 
     @Test
+    void storesTheSourcesOfThoseJobsOfAnEntryThatAreAccepted() {
+        Job refused = StateSamples.job("refused", 1, 100);
+        Command jobs = new Command.SubmitJobsWithSources(List.of(
+                new Command.SubmitWithSource(new Command.SubmitJob(refused, 9, 0), SECOND),
+                new Command.SubmitWithSource(new Command.SubmitJob(WEB, ANY, 0), FIRST),
+                new Command.SubmitWithSource(
+                        new Command.SubmitJob(StateSamples.job("bare", 1, 100), ANY, 0), Opaque.NONE)));
+        assertEquals(
+                List.of(false, true, true),
+                world.apply(jobs, CommandOutcome.JobsRegistered.class).jobs().stream()
+                        .map(CommandOutcome.JobRegistered.class::isInstance)
+                        .toList());
+        assertEquals(FIRST, source(0));
+        assertEquals(1, rows().size());
+    }
+
+    @Test
     void writesAPoolAndItsRowOrNeither() {
         Command.PutNodePool gpu = new Command.PutNodePool(NodePool.of("gpu"));
         world.apply(with(gpu, Write.put("node-pool/gpu", FIRST, 9)), CommandOutcome.ConditionFailed.class);

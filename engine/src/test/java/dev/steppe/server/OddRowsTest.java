@@ -79,6 +79,8 @@ final class OddRowsTest {
             Command.MoveRollout.class,
             Command.ReportNodes.class,
             Command.SubmitJobs.class,
+            Command.SubmitJobsWithSources.class,
+            Command.DispatchJobs.class,
             Command.RefreshStall.class);
 
     private static final int BATCH_ROWS = 64;

@@ -168,7 +168,10 @@ public enum ApplyRule {
      * A job may have the names and bounds that Nomad takes, such as a blank in the name of a group. Before, names had
      * only ASCII letters, digits and a few signs.
      */
-    JOBS_HAVE_WIDE_BOUNDS(2);
+    JOBS_HAVE_WIDE_BOUNDS(2),
+
+    /** One entry may start several children that have names. Before, each has an entry of its own. */
+    DISPATCHES_SHARE_ENTRIES(2);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 2;

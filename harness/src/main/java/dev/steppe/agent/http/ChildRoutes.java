@@ -3,17 +3,23 @@ package dev.steppe.agent.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RefusalResponses.Operation;
+import dev.steppe.agent.http.Region.Done;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
 /** Routes that start children of parameterized and periodic jobs. */
@@ -57,34 +63,53 @@ final class ChildRoutes {
         int priority = JobWrites.priority("Priority", body.path("Priority").asLong());
         Command.DispatchJob command =
                 new Command.DispatchJob(call.job(), meta, Opaque.of(payload(body)), wallClock.getAsLong());
-        String name = childName(call, body, command.submitTimeMs());
-        Command.DispatchNamed named = new Command.DispatchNamed(command, name);
-        Command plain = name.isEmpty() ? command : named;
-        return call.region()
-                .propose(priority == 0 ? plain : new Command.DispatchWithPriority(command, name, priority))
-                .thenApply(done -> {
-                    JobKey child = name.isEmpty() ? command.childAt(done.index()) : named.child();
-                    JobVersion row = done.state().view().job(child);
-                    ObjectNode node = JobWrites.outcome(call.region(), child, done, done.evaluationOf(child));
-                    node.put("DispatchedJobID", child.id());
-                    node.put(
-                            "JobCreateIndex",
-                            row == null ? done.index() : row.indexes().createIndex());
-                    return new Written(done.index(), node);
-                });
+        String prefix = body.path("IdPrefixTemplate").asText("");
+        String start = prefix.isEmpty() ? "" : Description.plain("IdPrefixTemplate", prefix) + "-";
+        String token = call.query().text("idempotency_token");
+        Region region = call.region();
+        if (!token.isEmpty()) { // Equal requests name the same child, so that it starts once.
+            String name = start + UUID.nameUUIDFromBytes(token.getBytes(StandardCharsets.UTF_8));
+            return dispatch(region, command, name, priority).thenApply(child -> child.written(region));
+        }
+        boolean isNamed = !start.isEmpty() || region.access().view().follows(ApplyRule.DISPATCHES_SHARE_ENTRIES);
+        return (isNamed ? dispatchNew(region, command, start, priority) : dispatch(region, command, "", priority))
+                .thenApply(child -> child.written(region));
     }
 
-    /** Equal requests with a token name the same child, so that it starts once; empty = any name. */
-    private static String childName(Call call, JsonNode body, long timeMs) {
-        String prefix = body.path("IdPrefixTemplate").asText("");
-        String token = call.query().text("idempotency_token");
-        String start = prefix.isEmpty() ? "" : Description.plain("IdPrefixTemplate", prefix) + "-";
-        if (!token.isEmpty()) {
-            return start + UUID.nameUUIDFromBytes(token.getBytes(StandardCharsets.UTF_8));
+    /** A child, and the entry that created it or found that it exists. */
+    private record Child(JobKey key, Done done) {
+        boolean isNew() {
+            return done.version() >= 0;
         }
-        return prefix.isEmpty()
-                ? ""
-                : start + timeMs / 1_000 + "-" + UUID.randomUUID().toString().substring(0, 8);
+
+        Written written(Region region) {
+            JobVersion row = done.state().view().job(key);
+            ObjectNode node = JobWrites.outcome(region, key, done, done.evaluationOf(key));
+            node.put("DispatchedJobID", key.id());
+            node.put(
+                    "JobCreateIndex", row == null ? done.index() : row.indexes().createIndex());
+            return new Written(done.index(), node);
+        }
+    }
+
+    /** Draws names until one is free. Only children with names can share an entry: the others are named after it. */
+    private static CompletionStage<Child> dispatchNew(
+            Region region, Command.DispatchJob command, String start, int priority) {
+        String digits = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        return dispatch(region, command, start + command.submitTimeMs() / 1_000 + "-" + digits, priority)
+                .thenCompose(child -> child.isNew()
+                        ? CompletableFuture.completedFuture(child)
+                        : dispatchNew(region, command, start, priority));
+    }
+
+    /** An empty {@code name} leaves it to the entry; a {@code priority} of 0 is that of the parent. */
+    private static CompletionStage<Child> dispatch(
+            Region region, Command.DispatchJob command, String name, int priority) {
+        Command.DispatchNamed named = new Command.DispatchNamed(command, name);
+        Command plain = name.isEmpty() ? command : named;
+        Command proposed = priority == 0 ? plain : new Command.DispatchWithPriority(command, name, priority);
+        return region.commit(requestId -> new GatewayMessage.Propose(requestId, proposed))
+                .thenApply(done -> new Child(name.isEmpty() ? command.childAt(done.index()) : named.child(), done));
     }
 
     private static byte[] payload(JsonNode body) {
