@@ -125,10 +125,11 @@ final class RestoredClientTest {
             fixture.await(id, ClientStatus.RUNNING);
             fixture.awaitOutput(id, "main", "run\n");
             Path file = directory.resolve("drivers/raw_exec/" + id + ".main.1.pid");
-            String identity = Files.readString(file);
-            fixture.restart(() -> write(file, "unreadable"));
+            Path copy = Files.copy(file, directory.resolve("identity"));
+            Path loop = Files.createSymbolicLink(directory.resolve("unreadable"), file);
+            fixture.restart(() -> assertTrue(loop.toFile().renameTo(file.toFile())));
             fixture.advanceMs(10_000);
-            write(file, identity);
+            assertTrue(copy.toFile().renameTo(file.toFile()));
             fixture.advanceUntil(
                     10_000,
                     () -> fixture.client()
@@ -237,11 +238,11 @@ final class RestoredClientTest {
     void aTaskThatAShutdownEndedWaitsForAServerAndLosesNoAttempt() throws Exception {
         try (ClientFixture fixture = new ClientFixture(directory)) {
             AllocationId id = runWithoutRestarts(fixture);
-            ProcessHandle shim = process(id, "claim");
+            Path exit = directory.resolve("drivers/raw_exec/" + id + ".main.1.exit");
             ProcessHandle task = process(id, "pid");
             fixture.restart(() -> {
                 task.destroy();
-                awaitEnd(shim);
+                Eventually.holds("the exit is recorded", () -> Files.exists(exit));
                 recordAnotherBoot();
             });
             assertStartsWhenConfirmed(fixture, id);

@@ -9,7 +9,7 @@ import java.util.List;
  * of its standard error explains why. Its exit code is the task's.
  *
  * @param words the first is an absolute path
- * @param mainDepth how often the oldest child must be taken to get from the command's process to the task's main
+ * @param mainDepth how often the youngest child must be taken to get from the command's process to the task's main
  *     process, which receives the signals; 0 if they are the same
  */
 record EntryCommand(List<String> words, int mainDepth) {

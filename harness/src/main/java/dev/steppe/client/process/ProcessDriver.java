@@ -26,8 +26,7 @@ abstract class ProcessDriver implements DriverValidator {
 
     private @Nullable DriverContext context;
     private @Nullable ControlGroups groups;
-    private @Nullable ProcessSupervisor supervisor;
-    private @Nullable TaskShim shim;
+    private @Nullable RunTable runs;
     private @Nullable TaskEntry entry;
 
     /** How a task with this config is run; refuses what cannot work on any node. */
@@ -62,6 +61,9 @@ abstract class ProcessDriver implements DriverValidator {
         String owner = Integer.toHexString(given.directory().toAbsolutePath().hashCode());
         groups = ControlGroups.under(CONTROL_GROUPS, name() + "-" + owner);
         StrayRuns.remove(given.directory(), groups());
+        if (missing().isEmpty()) {
+            SupervisorLink.warmUp(given.directory());
+        }
     }
 
     final DriverContext context() {
@@ -80,21 +82,15 @@ abstract class ProcessDriver implements DriverValidator {
     }
 
     /** Starts the thread that waits for tasks, once there is a task. */
-    private synchronized TaskShim shim() throws IOException {
-        TaskShim known = shim;
+    private synchronized RunTable runs() throws IOException {
+        RunTable known = runs;
         if (known == null) {
             groups().retain(RunFiles.started(context().directory()));
-            supervisor = new ProcessSupervisor(context().directory(), groups());
             entry = new TaskEntry(context().directory());
-            known = TaskShim.in(context().directory(), groups(), supervisor);
-            shim = known;
+            known = new RunTable(context().directory(), groups());
+            runs = known;
         }
         return known;
-    }
-
-    private synchronized ProcessSupervisor supervisor() throws IOException {
-        shim();
-        return opened(supervisor);
     }
 
     @Override
@@ -158,7 +154,7 @@ abstract class ProcessDriver implements DriverValidator {
         String user = user(launch.user());
         Invocation how = invocation(launch.config().unread());
         try {
-            TaskShim starter = shim(); // The first call removes groups that belong to no run.
+            RunTable starter = runs(); // The first call removes groups that belong to no run.
             TaskUser.checkAccess(user, launch.directories().task());
             FileOwner.give(launch.directories(), user);
             List<String> command = Programs.resolved(how.command(), launch);
@@ -197,7 +193,7 @@ abstract class ProcessDriver implements DriverValidator {
             if (!new RunFiles(context().directory(), handle).isClaimed()) {
                 return Optional.empty();
             }
-            return Optional.of(new ProcessTask(supervisor().follow(handle), shim(), opened(entry), groups()));
+            return Optional.of(new ProcessTask(runs().follow(handle), runs(), opened(entry), groups()));
         } catch (IOException e) {
             throw DriverFault.passing("the task " + handle + " cannot be found again: " + e);
         }
@@ -216,9 +212,9 @@ abstract class ProcessDriver implements DriverValidator {
 
     @Override
     public final synchronized void close() {
-        if (supervisor != null) {
+        if (runs != null) {
             try {
-                supervisor.close();
+                runs.close();
             } catch (IOException e) {
                 throw Invariant.broken("a watch on a directory could not be closed", e.toString());
             }

@@ -1,8 +1,10 @@
 package dev.steppe.client.process;
 
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -12,41 +14,74 @@ import java.util.Optional;
  * @param startTicks when it was started, in clock ticks since then
  */
 record ProcessIdentity(String bootId, long pid, long startTicks) {
-    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final String BOOT_ID = "/proc/sys/kernel/random/boot_id";
     private static final int START_FIELD = 19; // 22nd of the line, of which the number and the name are cut off
+    private static final int LINE_MAX_BYTES = 2_048;
 
-    /** The identity that the shim wrote: the boot id, and the process's line of {@code /proc/PID/stat}. */
+    /** A process that exists, also one that has ended but was not reaped. */
+    static ProcessIdentity of(long pid) throws IOException {
+        return parse(currentBoot() + " " + stat(pid));
+    }
+
+    /** Reads the boot id and a line of {@code /proc/PID/stat}, up to the field after the start time at least. */
     static ProcessIdentity parse(String text) {
-        int nameEnd = text.lastIndexOf(')');
         String[] start = text.split(" ", 3);
-        String[] fields =
-                nameEnd < 0 ? new String[0] : text.substring(nameEnd + 2).split(" ", START_FIELD + 2);
-        if (fields.length <= START_FIELD) {
+        String[] fields = text.substring(text.lastIndexOf(')') + 1).strip().split(" ", START_FIELD + 2);
+        if (text.indexOf(')') < 0 || fields.length < START_FIELD + 2) {
             throw new IllegalArgumentException("not the identity of a process: " + text);
         }
         return new ProcessIdentity(start[0], Long.parseLong(start[1]), Long.parseLong(fields[START_FIELD]));
     }
 
+    /** What {@link #parse} reads, with zeros for the fields that it skips. */
+    String line() {
+        return bootId + " " + pid + " () " + "0 ".repeat(START_FIELD) + startTicks + " 0";
+    }
+
     /** The boot id of this machine. */
     static String currentBoot() throws IOException {
-        return Files.readString(BOOT_ID).strip();
+        return read(BOOT_ID);
     }
 
     /** Whether the process still runs; one that has ended but was not reaped does not. */
     boolean isAlive() {
-        return line().filter(line -> !line.contains(") Z ")).isPresent();
+        try {
+            String stat = stat(pid);
+            return !stat.startsWith(") Z ", stat.lastIndexOf(')')) && equals(parse(currentBoot() + " " + stat));
+        } catch (IOException | IllegalArgumentException gone) {
+            return false;
+        }
     }
 
-    /** Its line of {@code /proc/PID/stat}; empty if it is gone. */
-    private Optional<String> line() {
+    /** The youngest child of the youngest child and so on, {@code depth} times; empty if there is none. */
+    Optional<ProcessIdentity> descendant(int depth) {
+        if (depth == 0) {
+            return Optional.of(this);
+        }
+        return ProcessHandle.of(pid).filter(unused -> isAlive()).stream()
+                .flatMap(ProcessHandle::children)
+                .flatMap(child -> find(child.pid()).stream())
+                .max(Comparator.comparingLong(ProcessIdentity::startTicks).thenComparingLong(ProcessIdentity::pid))
+                .flatMap(child -> child.descendant(depth - 1));
+    }
+
+    private static Optional<ProcessIdentity> find(long pid) {
         try {
-            String boot = currentBoot();
-            String line = Files.readString(Path.of("/proc/" + pid + "/stat")).strip();
-            return boot.equals(bootId) && parse(boot + " " + line).startTicks == startTicks
-                    ? Optional.of(line)
-                    : Optional.empty();
-        } catch (IOException gone) {
+            return Optional.of(of(pid));
+        } catch (IOException | IllegalArgumentException gone) {
             return Optional.empty();
+        }
+    }
+
+    private static String stat(long pid) throws IOException {
+        return read("/proc/" + pid + "/stat");
+    }
+
+    /** The name of a process may have any bytes. No interrupt closes this stream, so none makes a process look dead. */
+    private static String read(String file) throws IOException {
+        try (InputStream in = new FileInputStream(file)) {
+            byte[] bytes = new byte[LINE_MAX_BYTES];
+            return new String(bytes, 0, in.readNBytes(bytes, 0, bytes.length), StandardCharsets.ISO_8859_1).strip();
         }
     }
 }

@@ -16,13 +16,13 @@ import java.util.concurrent.CompletionStage;
 /** A task that is a group of processes. Any thread. */
 final class ProcessTask implements RunningTask {
     private final Run run;
-    private final TaskShim shim;
+    private final RunTable runs;
     private final TaskEntry entry;
     private final ControlGroups groups;
 
-    ProcessTask(Run run, TaskShim shim, TaskEntry entry, ControlGroups groups) {
+    ProcessTask(Run run, RunTable runs, TaskEntry entry, ControlGroups groups) {
         this.run = run;
-        this.shim = shim;
+        this.runs = runs;
         this.entry = entry;
         this.groups = groups;
     }
@@ -39,7 +39,7 @@ final class ProcessTask implements RunningTask {
 
     @Override
     public void signal(String signal) throws DriverFault {
-        send(SignalName.bare(signal), "");
+        send(SignalName.bare(signal), false);
     }
 
     @Override
@@ -49,18 +49,22 @@ final class ProcessTask implements RunningTask {
 
     @Override
     public void kill() throws DriverFault {
-        send("KILL", "-");
+        send("KILL", true);
         if (!run.exit().isDone()) {
             ProcessSignals.killAll(groups, handle());
         }
     }
 
-    /** @param sign a minus for the whole group of processes, whose number is that of the main one */
-    private void send(String name, String sign) throws DriverFault {
+    private void send(String name, boolean isForGroup) throws DriverFault {
+        if (run.exit().isDone()) {
+            return;
+        }
         try {
-            Optional<ProcessIdentity> process = run.files().process();
-            if (!run.exit().isDone() && process.isPresent() && process.get().isAlive()) {
-                ProcessSignals.send(name, List.of(sign + process.get().pid()));
+            Optional<ProcessIdentity> process =
+                    isForGroup ? run.files().process() : run.files().mainProcess();
+            if (process.isPresent() && process.get().isAlive()) {
+                ProcessSignals.send(
+                        name, List.of((isForGroup ? "-" : "") + process.get().pid()));
             }
         } catch (IOException e) {
             throw DriverFault.passing("SIG" + name + " could not be sent to " + handle() + ": " + e);
@@ -97,6 +101,6 @@ final class ProcessTask implements RunningTask {
     @Override
     public void remove() throws DriverFault {
         kill();
-        shim.forget(run.files());
+        runs.forget(run.files());
     }
 }

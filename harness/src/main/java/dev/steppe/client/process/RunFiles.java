@@ -1,27 +1,57 @@
 package dev.steppe.client.process;
 
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The files by which a shim and the clients that follow each other speak about one run of a task; see task-shim.sh. */
+/**
+ * The files by which supervisors and clients, also of different builds, speak about one run of a task.
+ *
+ * <pre>
+ * .claim           who supervises the run, and its settings; whoever creates this file starts the task
+ * .pid             the started process, which leads the task's session and process group
+ * .exit.new        room for the exit code, so that a full disk does not lose it; exists while the run is supervised
+ * .exit            the exit code, once the logs are complete; -1 if it is unknown
+ * .stdout .stderr  named pipes
+ * </pre>
+ *
+ * <p>None is forced to the disk: no process survives a power cut either.
+ */
 record RunFiles(Path directory, String runId) {
-    static final String CLAIM = ".claim";
-    static final String PID = ".pid";
     static final String EXIT = ".exit";
+    private static final String CLAIM = ".claim";
+    private static final String PID = ".pid";
+    private static final String STDOUT = ".stdout";
+    private static final String STDERR = ".stderr";
+    private static final String NEW = ".new";
+    private static final String BLANK_EXIT = "    ";
     private static final String ENVIRONMENT = ".env";
     private static final String VOLUMES = ".volumes";
     private static final String USER = "# user ";
 
-    /** The runs in {@code directory} that a shim has started, in no order. */
+    /**
+     * @param settings null if a release without supervisors has started the run, by a shell of its own and without
+     *     pipes
+     */
+    record Claim(ProcessIdentity supervisor, @Nullable RunSettings settings) {
+        static Claim parse(String text) {
+            String[] lines = text.split("\n", -1);
+            return new Claim(ProcessIdentity.parse(lines[0]), lines.length > 1 ? RunSettings.parse(lines[1]) : null);
+        }
+    }
+
+    /** The runs in {@code directory} that were claimed, in no order. */
     static List<String> started(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return new ArrayList<>(files.map(file -> file.getFileName().toString())
@@ -63,10 +93,6 @@ record RunFiles(Path directory, String runId) {
         return file(VOLUMES);
     }
 
-    Path ready() {
-        return file(".ready");
-    }
-
     /** Who runs the task; empty = the client's user. */
     String user() throws IOException {
         try (Stream<String> lines = Files.lines(environment())) {
@@ -77,51 +103,104 @@ record RunFiles(Path directory, String runId) {
         }
     }
 
-    /** The task's main process; empty while it does not run yet. */
+    static boolean isPipe(String fileName) {
+        return fileName.endsWith(STDOUT) || fileName.endsWith(STDERR);
+    }
+
+    Path stdoutPipe() {
+        return file(STDOUT);
+    }
+
+    Path stderrPipe() {
+        return file(STDERR);
+    }
+
+    Optional<Claim> claim() throws IOException {
+        return read(CLAIM, Claim::parse);
+    }
+
+    /** Empty if the run is claimed already, perhaps by the supervisor of a client that was killed a moment ago. */
+    Optional<Claim> tryClaim(ProcessIdentity supervisor, RunSettings settings) throws IOException {
+        if (isClaimed()) {
+            return Optional.empty();
+        }
+        Files.writeString(file(EXIT + NEW), BLANK_EXIT, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        Path draft = claimDraft(supervisor);
+        try {
+            Files.createLink(file(CLAIM), writeClaim(draft, supervisor, settings));
+            return Optional.of(new Claim(supervisor, settings));
+        } catch (FileAlreadyExistsException taken) {
+            return Optional.empty();
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+
+    Claim replaceClaim(ProcessIdentity supervisor, RunSettings settings) throws IOException {
+        Path draft = claimDraft(supervisor);
+        try {
+            Files.move(writeClaim(draft, supervisor, settings), file(CLAIM), StandardCopyOption.ATOMIC_MOVE);
+            return new Claim(supervisor, settings);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+
+    private Path claimDraft(ProcessIdentity supervisor) {
+        return file(CLAIM + "." + supervisor.pid());
+    }
+
+    private static Path writeClaim(Path draft, ProcessIdentity supervisor, RunSettings settings) throws IOException {
+        return Files.writeString(draft, supervisor.line() + "\n" + settings.line() + "\n");
+    }
+
+    /** The process that was started; empty while there is none yet. */
     Optional<ProcessIdentity> process() throws IOException {
         return read(PID, ProcessIdentity::parse);
     }
 
-    /** The shim. */
-    Optional<ProcessIdentity> shim() throws IOException {
-        return read(CLAIM, ProcessIdentity::parse);
+    /** The process that receives the task's signals; empty if it does not run. */
+    Optional<ProcessIdentity> mainProcess() throws IOException {
+        int depth = claim().map(Claim::settings).map(RunSettings::mainDepth).orElse(0);
+        return process().flatMap(started -> started.descendant(depth)).filter(ProcessIdentity::isAlive);
     }
 
-    /** The exit code; empty while it runs. */
+    void recordProcess(ProcessIdentity process) throws IOException {
+        Files.move(
+                Files.writeString(file(PID + NEW), process.line() + "\n"), file(PID), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Empty while it runs. */
     Optional<Integer> exitCode() throws IOException {
         return read(EXIT, Integer::parseInt);
     }
 
-    /** Whether they are so damaged that the end of the run will never be known. */
-    boolean isBeyondUse() throws IOException {
-        boolean isShimAlive = false;
-        try {
-            isShimAlive = shim().filter(ProcessIdentity::isAlive).isPresent();
-            process();
-            exitCode();
-            return false;
-        } catch (IOException e) {
-            if (e.getCause() instanceof IllegalArgumentException || e instanceof CharacterCodingException) {
-                return !isShimAlive;
-            }
-            throw e;
-        }
+    boolean isExitReserved() {
+        return Files.exists(file(EXIT + NEW));
+    }
+
+    /** Overwrites the reservation in place. */
+    void recordExit(int code) throws IOException {
+        Files.writeString(
+                file(EXIT + NEW), Integer.toString(code), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        Files.move(file(EXIT + NEW), file(EXIT), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Deletes all of them; the claim last, since it stands for the others. */
     void delete() throws IOException {
-        for (String kind : List.of(ENVIRONMENT, VOLUMES, ".ready", PID, EXIT, CLAIM)) {
+        for (String kind : List.of(ENVIRONMENT, VOLUMES, STDOUT, STDERR, PID + NEW, PID, EXIT + NEW, EXIT, CLAIM)) {
             Files.deleteIfExists(file(kind));
         }
     }
 
     private <T> Optional<T> read(String kind, Function<String, T> parser) throws IOException {
         try {
-            return Optional.of(parser.apply(Files.readString(file(kind)).strip()));
+            return Optional.of(
+                    parser.apply(new String(Files.readAllBytes(file(kind)), StandardCharsets.ISO_8859_1).strip()));
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (IllegalArgumentException e) {
-            throw new IOException(file(kind) + " is damaged", e);
+            throw new DamagedRecordException(file(kind), e);
         }
     }
 

@@ -201,23 +201,6 @@ final class ProcessDriverTest {
     }
 
     @Test
-    void anEndThatNobodySawIsNoticed() throws Exception {
-        try (RawExecDriver driver = opened(new RawExecDriver())) {
-            RunningTask task = driver.start(launch("unseen", "", 0, shell("while :; do sleep 0.05; done")));
-            RunFiles files = new RunFiles(scratch.resolve("raw_exec"), "unseen");
-            ProcessSignals.send("KILL", List.of("" + files.shim().orElseThrow().pid()));
-            assertFalse(task.exit().toCompletableFuture().isDone(), "the task itself goes on");
-            task.kill();
-            try (RawExecDriver later = opened(new RawExecDriver())) {
-                TaskExit exit = exit(later.attach(task.handle()).orElseThrow());
-                assertEquals("the process that waited for its exit code was killed", exit.reason());
-                assertFalse(exit.isSuccess());
-            }
-            task.remove();
-        }
-    }
-
-    @Test
     void theUserHasNoRightsAndTheEnvironmentIsWhole() throws Exception {
         assumeTrue(TaskUser.isRoot(), "skipped: only root can change users");
         try (ExecDriver driver = opened(new ExecDriver())) {
