@@ -37,6 +37,14 @@
       <artifactId>commons-compress</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.tukaani</groupId>
+      <artifactId>xz</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.airlift</groupId>
+      <artifactId>aircompressor</artifactId>
+    </dependency>
+    <dependency>
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
     </dependency>
@@ -286,6 +294,9 @@
                     <touch file="${steppe.dist.root}/lib/steppe.jar" datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/>
                     <copy file="${steppe.root}/LICENSE" todir="${steppe.dist.root}"/>
                     <copy file="src/dist/THIRD-PARTY" todir="${steppe.dist.root}"/>
+                    <copy todir="${steppe.dist.root}/licenses">
+                      <fileset dir="src/dist/licenses"/>
+                    </copy>
                     <copy todir="${steppe.dist.root}/bin">
                       <fileset dir="src/dist/bin"/>
                       <filterchain>

@@ -30,20 +30,22 @@ final class ArchitectureTest {
                     client.files     | IO |
                     client.process   | IO | client.driver client.files
                     client.docker    | IO | client.driver client.files text
-                    client.artifact  | IO | client.files
+                    download         | IO |
+                    client.archive   | IO | client.files
+                    client.artifact  | IO | client.archive client.files download
                     client.fingerprint | IO | client.driver ip
                     client.template  | IO | budget
-                    client           | IO | agent.api agent.json client.driver client.artifact client.files client.fingerprint client.template
+                    client           | IO | agent.api agent.json client.archive client.artifact client.driver client.files client.fingerprint client.template download
                     agent.variable   | IO | client
                     agent.log        | IO |
                     agent.tls        | IO |
                     agent.snapshot   | IO |
-                    agent.http       | IO | agent.api agent.json agent.log agent.snapshot agent.tls agent.variable budget client client.driver client.fingerprint hcl jobfile
+                    agent.http       | IO | agent.api agent.json agent.log agent.snapshot agent.tls agent.variable budget client client.driver client.fingerprint download hcl jobfile
                     cluster          | IO |
-                    agent.client     | IO | client client.driver cluster
+                    agent.client     | IO | client client.driver cluster download
                     agent.remote     | IO |
-                    agent.config     | IO | agent.json agent.log client client.driver client.fingerprint cluster hcl ip text
-                    agent.process    | IO | agent.client agent.config agent.http agent.log agent.tls agent.variable client cluster
+                    agent.config     | IO | agent.json agent.log client client.artifact client.driver client.fingerprint cluster hcl ip text
+                    agent.process    | IO | agent.client agent.config agent.http agent.log agent.tls agent.variable client cluster download
                     agent.dev        | IO | agent.api agent.client agent.http agent.process agent.variable client cluster
                     demo             | IO | cluster text
                     workload         | IO |

@@ -1,6 +1,5 @@
 package dev.steppe.client;
 
-import dev.steppe.agent.api.PublicIds;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationStore.Stored;
 import dev.steppe.client.driver.RunningTask;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,17 +30,21 @@ import org.jspecify.annotations.Nullable;
 final class AllocationTable {
     private static final System.Logger LOG = System.getLogger(AllocationTable.class.getName());
 
-    private static final int HALF_ID = 16;
+    private static final long SAVE_AGAIN_MS = 2_000;
 
     private final ClientParts parts;
     private final AllocationStore store;
     private final ClientListener listener;
-    private final Path directory;
+    private final AllocationDirectories directories;
+    private final AllocationCollector collector;
+    private final DiskPreparations disks;
     private final LogTrimmer logs;
     private final ContactWatch contact;
     private final Map<AllocationId, AllocationRunner> runners = new LinkedHashMap<>();
     private final Map<AllocationId, Reported> reported = new HashMap<>();
     private final Set<AllocationId> forgotten = new HashSet<>();
+    /** Those whose record is outdated or missing. */
+    private final Set<AllocationId> unsaved = new HashSet<>();
     /** Reported as failed because their record is damaged; they never run here again. */
     private final Set<AllocationId> damaged = new HashSet<>();
     /** Those with tasks to which a change of variables matters. */
@@ -53,7 +57,9 @@ final class AllocationTable {
         this.parts = parts;
         this.store = store;
         this.listener = listener;
-        directory = parts.config().directory().resolve("allocations");
+        directories = new AllocationDirectories(parts);
+        collector = new AllocationCollector(parts, directories, this::delete);
+        disks = new DiskPreparations(parts, directories, collector, runners::get, this::startFree);
         logs = new LogTrimmer(parts, this::openLogs);
         contact = new ContactWatch(parts.loop(), () -> List.copyOf(runners.values()));
     }
@@ -70,6 +76,9 @@ final class AllocationTable {
                 parts.loop().execute(() -> store(runner));
             }
         }
+        collector.start(directories.restore().stream()
+                .filter(id -> !runners.containsKey(id))
+                .toList());
         parts.loop().execute(this::startFree);
         parts.loop().execute(contact::contacted); // The silence counts from here.
     }
@@ -88,29 +97,26 @@ final class AllocationTable {
     }
 
     private AllocationRunner runner(AssignedAllocation allocation, @Nullable AllocationProgress earlier) {
-        TaskDirectories own =
-                new TaskDirectories(directory.resolve(allocation.id().toString()));
+        TaskDirectories own = directories.of(allocation.id());
         return new AllocationRunner(parts, allocation, own, earlier, this::changed);
     }
 
     /** Its tasks were killed, since nobody knows any more what they were to do. */
     private void reportDamaged(String name) {
-        try {
-            String digits = name.replace("-", "");
-            long term = Long.parseUnsignedLong(digits, 0, HALF_ID, 16);
-            AllocationId id = new AllocationId(term, Long.parseUnsignedLong(digits, HALF_ID, 2 * HALF_ID, 16));
-            damaged.add(id);
-            listener.changed(new AllocationUpdate(
-                    id,
-                    ClientStatus.FAILED,
-                    0,
-                    Health.UNKNOWN,
-                    "the client's record of it is damaged, so it was stopped",
-                    Collections.emptySortedMap(),
-                    List.of()));
-        } catch (NumberFormatException | IndexOutOfBoundsException e) {
+        AllocationId id = AllocationDirectories.idOf(name).orElse(null);
+        if (id == null) {
             LOG.log(Level.WARNING, "{0} is not the record of an allocation, and is ignored", name);
+            return;
         }
+        damaged.add(id);
+        listener.changed(new AllocationUpdate(
+                id,
+                ClientStatus.FAILED,
+                0,
+                Health.UNKNOWN,
+                "the client's record of it is damaged, so it was stopped",
+                Collections.emptySortedMap(),
+                List.of()));
     }
 
     void run(AssignedAllocation allocation) {
@@ -121,14 +127,8 @@ final class AllocationTable {
             known.confirm();
             return;
         }
-        try {
-            store.save(allocation);
-        } catch (IOException e) {
-            LOG.log(
-                    Level.ERROR,
-                    "allocation " + publicId(allocation.id()) + " cannot be stored; a restarted client loses it",
-                    e);
-        }
+        collector.remove(allocation.id());
+        save(allocation.id(), () -> store.save(allocation));
         if (known != null) {
             known.update(allocation);
             known.confirm();
@@ -145,7 +145,9 @@ final class AllocationTable {
     /** Starts allocations for which nobody else holds anything that they need. */
     private void startFree() {
         for (AllocationRunner runner : List.copyOf(runners.values())) {
-            if (!runner.isStarted() && runners.values().stream().noneMatch(other -> isBefore(other, runner))) {
+            if (!runner.isStarted()
+                    && runners.values().stream().noneMatch(other -> isBefore(other, runner))
+                    && disks.isReady(runner)) {
                 runner.start();
             }
         }
@@ -180,8 +182,35 @@ final class AllocationTable {
             forgotten.add(id);
             changed(runner);
         } else if (damaged.remove(id)) {
-            delete(id);
+            CompletableFuture<Void> unused = delete(id);
         }
+    }
+
+    /** The servers know that the allocation has ended. */
+    void release(AllocationId id) {
+        AllocationRunner runner = runners.get(id);
+        if (runner != null && runner.isDead()) {
+            long finishedAtMs = runner.report().tasks().values().stream()
+                    .mapToLong(TaskState::finishedAtMs)
+                    .max()
+                    .orElse(0);
+            collector.release(id, finishedAtMs, runner.allocation().keepsData());
+        } else if (damaged.contains(id)) {
+            collector.release(id, parts.epochMs(), true);
+        }
+    }
+
+    @Nullable
+    AllocationRunner find(AllocationId id) {
+        return runners.get(id);
+    }
+
+    AllocationCollector collector() {
+        return collector;
+    }
+
+    AllocationDirectories directories() {
+        return directories;
     }
 
     Set<AllocationId> ids() {
@@ -227,8 +256,9 @@ final class AllocationTable {
         store(runner);
         logs.begin();
         if (runner.isDead()) {
+            disks.onEnded(runner);
             if (forgotten.remove(id)) {
-                delete(id);
+                CompletableFuture<Void> unused = delete(id);
             }
             startFree();
         }
@@ -240,14 +270,7 @@ final class AllocationTable {
         Reported before = reported.get(allocation.id());
         Reported now = new Reported(runner.progress(), runner.report());
         if (before == null || !now.progress.equals(before.progress)) {
-            try {
-                store.save(allocation, now.progress);
-            } catch (IOException e) {
-                LOG.log(
-                        Level.WARNING,
-                        "the progress of allocation " + publicId(allocation.id()) + " cannot be stored",
-                        e);
-            }
+            save(allocation.id(), () -> store.save(allocation, now.progress));
         }
         reported.put(allocation.id(), now);
         boolean isWatching = runner.isWatchingVariables();
@@ -259,15 +282,52 @@ final class AllocationTable {
         }
     }
 
-    private void delete(AllocationId id) {
+    private interface Write {
+        void run() throws IOException;
+    }
+
+    /** A record that a full disk refuses is written when there is room again; tasks go on meanwhile. */
+    private void save(AllocationId id, Write write) {
+        try {
+            write.run();
+        } catch (IOException e) {
+            if (unsaved.add(id)) {
+                LOG.log(Level.WARNING, "the record of allocation {0} cannot be written: {1}", parts.publicId(id), e);
+                saveLater(id);
+            }
+        }
+    }
+
+    private void saveLater(AllocationId id) {
+        parts.loop().after(SAVE_AGAIN_MS, () -> {
+            AllocationRunner runner = runners.get(id);
+            try {
+                if (runner != null) {
+                    store.save(runner.allocation());
+                    store.save(runner.allocation(), runner.progress());
+                }
+                unsaved.remove(id);
+            } catch (IOException e) {
+                saveLater(id);
+            }
+        });
+    }
+
+    /** The record goes last: a client that dies meanwhile finds it, and deletes the rest. */
+    private CompletableFuture<Void> delete(AllocationId id) {
         runners.remove(id);
         reported.remove(id);
-        try {
-            store.delete(id.toString());
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "the record of allocation " + publicId(id) + " cannot be deleted", e);
-        }
-        parts.offloadToHost(() -> FileTree.delete(directory.resolve(id.toString())));
+        damaged.remove(id);
+        collector.remove(id);
+        return directories.delete(directories.of(id).root()).thenRun(() -> {
+            try {
+                if (!runners.containsKey(id)) {
+                    store.delete(id.toString());
+                }
+            } catch (IOException e) {
+                LOG.log(Level.WARNING, "the record of allocation " + parts.publicId(id) + " cannot be deleted", e);
+            }
+        });
     }
 
     private Map<Path, Long> openLogs() {
@@ -287,7 +347,7 @@ final class AllocationTable {
     }
 
     private TaskDirectories directories(AllocationRunner runner) {
-        return new TaskDirectories(directory.resolve(runner.allocation().id().toString()));
+        return directories.of(runner.allocation().id());
     }
 
     private AllocationRunner known(AllocationId id) throws OperatingFault {
@@ -375,10 +435,6 @@ final class AllocationTable {
         String name = chosen(id, task).get(0).name();
         return new TaskLog(
                 directories(runner).log(name, isError), runner.logMaxBytes().getOrDefault(name, 0L));
-    }
-
-    private String publicId(AllocationId id) {
-        return new PublicIds(parts.config().region()).text(id);
     }
 
     AllocationFiles files(AllocationId id) throws OperatingFault {

@@ -39,6 +39,11 @@ public record AssignedAllocation(
         this(id, slot, job, 0, 0, held, List.of());
     }
 
+    /** Whether it takes over the data of its predecessor, and leaves its own to its replacement. */
+    boolean keepsData() {
+        return group().needs().stickyDisk() || group().needs().migrateDisk();
+    }
+
     /** The group that it runs. */
     public TaskGroup group() {
         return job.groups().get(0);

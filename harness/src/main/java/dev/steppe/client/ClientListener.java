@@ -31,6 +31,11 @@ public interface ClientListener {
         return variables(id);
     }
 
+    /** Who knows about the files of ended allocations. */
+    default DiskPeers disks() {
+        return DiskPeers.NONE;
+    }
+
     /**
      * Of these allocations and no others, {@link ClientRuntime#variablesChanged} wants to know when their variables
      * change, and once now. Called on the client's own thread, so it must not block.

@@ -27,6 +27,11 @@ public interface ClientMachine extends AutoCloseable {
         return workers();
     }
 
+    /** For work that may take hours: each has a thread, and waits for no other. {@link #close} interrupts them. */
+    default Executor transfers() {
+        return workers();
+    }
+
     /** New workers for one kind of work, which then waits for no other kind; {@link #close} interrupts them. */
     Executor newPool(String name);
 

@@ -1,8 +1,11 @@
 package dev.steppe.client;
 
+import dev.steppe.agent.api.PublicIds;
+import dev.steppe.client.artifact.ArtifactFetcher;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.AllocationId;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -24,6 +27,7 @@ record ClientParts(
         ClientMachine machine,
         Executor checkers,
         NodeVolumes volumes,
+        ArtifactFetcher artifacts,
         ClientListener servers,
         long epochOffsetMs) {
     /** This machine as a node, with the metadata that it has now. */
@@ -71,6 +75,13 @@ record ClientParts(
         offload(() -> machine.onHost(work::call, simulated), then);
     }
 
+    /** The same for work that may take hours, and for which nothing else is to wait. */
+    <T> Transfer transfer(Callable<T> work, T simulated, Outcome<T> then) {
+        Transfer transfer = new Transfer();
+        offload(machine.transfers(), () -> transfer.run(() -> machine.onHost(work::call, simulated)), then);
+        return transfer;
+    }
+
     /** The same for work without a result, which handles its own faults. */
     void offloadToHost(Runnable work) {
         workers()
@@ -93,6 +104,11 @@ record ClientParts(
     /** Wall clock, for times that people read. */
     long epochMs() {
         return config.epochClock().time();
+    }
+
+    /** The id that users know. */
+    String publicId(AllocationId id) {
+        return new PublicIds(config.region()).text(id);
     }
 
     /** The driver that a job names. */

@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.artifact.ArtifactFetcher;
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecOutput;
@@ -80,6 +81,7 @@ public final class ClientRuntime implements AutoCloseable {
                 machine,
                 machine.newPool("steppe-check"),
                 volumes,
+                new ArtifactFetcher(config.settings().artifacts(), System.getenv()),
                 listener,
                 config.epochClock().time() - loop.nowMs());
         allocations = new AllocationTable(parts, new AllocationStore(machine.records()), listener);
@@ -216,6 +218,11 @@ public final class ClientRuntime implements AutoCloseable {
     /** The allocations that it knows: those that run, and those that have ended but were not forgotten. */
     public CompletionStage<Set<AllocationId>> allocations() {
         return call(allocations::ids);
+    }
+
+    /** Collects ended allocations, and sends their data to replacements. */
+    public ClientDisk disk() {
+        return new ClientDisk(parts, allocations);
     }
 
     /** Deletes an allocation's files and everything that is known of it, as soon as it has ended. */
@@ -421,5 +428,6 @@ public final class ClientRuntime implements AutoCloseable {
     @Override
     public void close() {
         machine.close();
+        parts.artifacts().close();
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.client.artifact.ArtifactLimits;
 import dev.steppe.client.fingerprint.MachineConfig;
 import java.util.Set;
 
@@ -12,7 +13,12 @@ import java.util.Set;
  * @param killTimeoutMaxMs the limit of each task's {@code kill_timeout}
  */
 public record ClientSettings(
-        MachineConfig machine, Set<String> disabledDrivers, boolean isRemoteExecDisabled, long killTimeoutMaxMs) {
+        MachineConfig machine,
+        Set<String> disabledDrivers,
+        boolean isRemoteExecDisabled,
+        long killTimeoutMaxMs,
+        DiskConfig disk,
+        ArtifactLimits artifacts) {
     /** Those of an empty block. */
     public static final ClientSettings DEFAULT = builder().build();
 
@@ -32,6 +38,8 @@ public record ClientSettings(
         private Set<String> disabledDrivers = Set.of();
         private boolean isRemoteExecDisabled;
         private long killTimeoutMaxMs = Long.MAX_VALUE;
+        private DiskConfig disk = DiskConfig.DEFAULT;
+        private ArtifactLimits artifacts = ArtifactLimits.DEFAULT;
 
         private Builder() {}
 
@@ -55,8 +63,19 @@ public record ClientSettings(
             return this;
         }
 
+        public Builder disk(DiskConfig value) {
+            disk = value;
+            return this;
+        }
+
+        public Builder artifacts(ArtifactLimits value) {
+            artifacts = value;
+            return this;
+        }
+
         public ClientSettings build() {
-            return new ClientSettings(machine, disabledDrivers, isRemoteExecDisabled, killTimeoutMaxMs);
+            return new ClientSettings(
+                    machine, disabledDrivers, isRemoteExecDisabled, killTimeoutMaxMs, disk, artifacts);
         }
     }
 }

@@ -103,13 +103,6 @@ public final class JobCheck {
 
     /** Fields of the scheduler's own model that it stores, and that nothing acts on in full. */
     private static void policies(JobType type, TaskGroup group, Findings findings) {
-        String keepsNoData = "only prefers the node of the previous allocation: its data is not carried over";
-        if (group.needs().stickyDisk()) {
-            findings.add(Severity.IGNORED, "EphemeralDisk.Sticky", keepsNoData);
-        }
-        if (group.needs().migrateDisk()) {
-            findings.add(Severity.IGNORED, "EphemeralDisk.Migrate", keepsNoData);
-        }
         Update update = group.update();
         if (!type.runsToCompletion() && update.staggerMs() != Update.DEFAULT.staggerMs()) {
             findings.add(Severity.IGNORED, "Update.Stagger", "has no effect: min_healthy_time paces an update");

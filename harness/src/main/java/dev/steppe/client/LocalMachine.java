@@ -33,9 +33,9 @@ final class LocalMachine implements ClientMachine {
     private final DriverSet drivers;
     private final ThreadLoop loop;
     private final ExecutorService workers = pool("steppe-worker");
-    private final ExecutorService serviceCallers = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, WORKER_IDLE_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads("steppe-driver"));
-    private final List<ExecutorService> pools = new CopyOnWriteArrayList<>(List.of(serviceCallers));
+    private final ExecutorService serviceCallers = unboundedPool("steppe-driver");
+    private final ExecutorService transfers = unboundedPool("steppe-transfer");
+    private final List<ExecutorService> pools = new CopyOnWriteArrayList<>(List.of(serviceCallers, transfers));
 
     private LocalMachine(ClientConfig config, DirectoryLock lock) throws IOException, OperatingFault {
         this.lock = lock;
@@ -65,6 +65,11 @@ final class LocalMachine implements ClientMachine {
         return pool;
     }
 
+    private static ExecutorService unboundedPool(String name) {
+        return new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, WORKER_IDLE_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads(name));
+    }
+
     private static ThreadFactory threads(String name) {
         AtomicInteger count = new AtomicInteger();
         return work -> {
@@ -88,6 +93,11 @@ final class LocalMachine implements ClientMachine {
     public Executor workersOf(String driver) {
         TaskDriver found = drivers.byName().get(driver);
         return found != null && found.usesService() ? serviceCallers : workers;
+    }
+
+    @Override
+    public Executor transfers() {
+        return transfers;
     }
 
     @Override
@@ -128,6 +138,7 @@ final class LocalMachine implements ClientMachine {
         pools.forEach(ExecutorService::shutdownNow);
         workers.shutdown();
         try {
+            transfers.awaitTermination(CLOSE_MAX_S, TimeUnit.SECONDS); // The next client uses the same files.
             if (!workers.awaitTermination(CLOSE_MAX_S, TimeUnit.SECONDS)) {
                 workers.shutdownNow();
             }

@@ -7,13 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /** What is reported about a task: its state, its times and its latest events. Owned by the client's thread. */
 final class TaskHistory {
     private static final int EVENTS_MAX = 10;
+    private static final String RECEIVED = "Received";
+
+    private static final String FULL_DISK = "the disk of the node is full";
 
     private final EpochClock clock;
+    private final BooleanSupplier isDiskFull;
     private final List<TaskEvent> events;
     private Phase phase;
     private boolean hasFailed;
@@ -22,8 +27,10 @@ final class TaskHistory {
     private long startedAtMs;
     private long finishedAtMs;
 
-    TaskHistory(EpochClock clock, TaskState start) {
-        this.clock = clock;
+    TaskHistory(ClientParts parts, TaskState start) {
+        clock = parts.config().epochClock();
+        isDiskFull = () ->
+                parts.machine().onHost(() -> DiskUsage.isFull(parts.config().directory()), false);
         events = new ArrayList<>(start.events());
         phase = start.phase();
         hasFailed = start.failed();
@@ -35,7 +42,7 @@ final class TaskHistory {
 
     /** A task that has just arrived. */
     static TaskState received(long nowMs) {
-        TaskEvent received = new TaskEvent("Received", nowMs, "Task received by client", new TreeMap<>());
+        TaskEvent received = new TaskEvent(RECEIVED, nowMs, "Task received by client", new TreeMap<>());
         return new TaskState(Phase.PENDING, false, 0, 0, 0, 0, List.of(received));
     }
 
@@ -67,6 +74,18 @@ final class TaskHistory {
         }
     }
 
+    /** A start has failed. Programs seldom say so when a full disk is the cause. */
+    void failed(String type, String message) {
+        add(type, isDiskFull.getAsBoolean() ? message + "; " + FULL_DISK : message);
+    }
+
+    /** Whether anything has happened to the task itself since it arrived. */
+    boolean hasBegun() {
+        return events.stream()
+                .anyMatch(
+                        event -> !event.type().equals(RECEIVED) && !event.type().equals(DiskHandover.EVENT));
+    }
+
     void started() {
         phase = Phase.RUNNING;
         startedAtMs = clock.time();
@@ -78,6 +97,7 @@ final class TaskHistory {
         String signal = exit.signal() == 0 ? "" : ", Signal: " + exit.signal();
         String reason = exit.reason().isEmpty() ? "" : ", Exit Message: \"" + exit.reason() + "\"";
         String memory = exit.oomKilled() ? ", it had used up its memory" : "";
+        String disk = !exit.isSuccess() && isDiskFull.getAsBoolean() ? ", " + FULL_DISK : "";
         Map<String, String> details = new TreeMap<>();
         details.put("exit_code", Integer.toString(exit.exitCode()));
         details.put("signal", Integer.toString(exit.signal()));
@@ -85,7 +105,7 @@ final class TaskHistory {
         if (!exit.reason().isEmpty()) {
             details.put("exit_message", exit.reason());
         }
-        add("Terminated", "Exit Code: " + exit.exitCode() + signal + reason + memory, details);
+        add("Terminated", "Exit Code: " + exit.exitCode() + signal + reason + memory + disk, details);
     }
 
     /** It will be started again. */

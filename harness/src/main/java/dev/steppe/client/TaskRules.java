@@ -7,6 +7,7 @@ import dev.steppe.agent.json.GroupSettings.Template;
 import dev.steppe.agent.json.JobFinding.Severity;
 import dev.steppe.client.artifact.ArtifactDownload;
 import dev.steppe.client.artifact.ArtifactFault;
+import dev.steppe.client.artifact.ArtifactRequest;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.SignalName;
 import dev.steppe.client.driver.TaskLaunch;
@@ -117,12 +118,13 @@ final class TaskRules {
         artifact.options().forEach((name, value) -> options.put(name, variables.replaced(value)));
         Map<String, String> headers = new TreeMap<>();
         artifact.headers().forEach((name, value) -> headers.put(name, variables.replaced(value)));
-        return ArtifactDownload.of(
+        return ArtifactDownload.of(new ArtifactRequest(
                 variables.replaced(artifact.source()),
                 variables.replaced(artifact.destination()),
                 artifact.mode(),
                 options,
-                headers);
+                headers,
+                artifact.isInsecure()));
     }
 
     /** The volume of the group that a task mounts. */

@@ -39,6 +39,7 @@ final class TaskRunner {
     private final RestartPolicy restarts;
     private final StartGate gate;
     private final TaskRuns runs;
+    private final TaskPreparation preparation = new TaskPreparation();
     private final TaskStopper stopper;
     private Task task;
     private GroupSettings.Task settings;
@@ -106,7 +107,7 @@ final class TaskRunner {
         TaskProgress start = earlier != null
                 ? earlier
                 : new TaskProgress(TaskHistory.received(parts.epochMs()), 0, "", false, false, List.of(), List.of());
-        history = new TaskHistory(parts.config().epochClock(), start.state());
+        history = new TaskHistory(parts, start.state());
         restarts = new RestartPolicy(start.restartsMs());
         runs = new TaskRuns(parts, allocation.id(), task);
         stopper = new TaskStopper(parts, this, runs);
@@ -168,7 +169,7 @@ final class TaskRunner {
 
     /** Whether its setup has begun. */
     boolean hasBegun() {
-        return history.state().events().size() > 1; // The first one is its arrival.
+        return history.hasBegun();
     }
 
     /** Whether the run of an earlier client is being looked for. */
@@ -207,11 +208,7 @@ final class TaskRunner {
             resume();
         } else {
             step = Step.BUSY;
-            history.add("Task Setup", "Building Task Directory");
-            if (!settings.artifacts().isEmpty()) {
-                history.add("Downloading Artifacts", "Client is downloading artifacts");
-            }
-            parts.offloadToHost(() -> setup().prepare(), List.of(), this::prepared);
+            preparation.begin(parts, this, () -> setup().prepare(), this::prepared);
         }
     }
 
@@ -229,7 +226,7 @@ final class TaskRunner {
         if (isStopping) {
             die(isFailing);
         } else if (files == null) {
-            failed("Setup Failure", fault);
+            failed(fault instanceof ArtifactFault ? "Failed Artifact Download" : "Setup Failure", fault);
         } else {
             templates.prepared(files);
             step = Step.PAUSED;
@@ -420,7 +417,7 @@ final class TaskRunner {
     }
 
     private void failed(String type, @Nullable Exception fault) {
-        history.add(type, sentence(fault));
+        history.failed(type, sentence(fault));
         boolean isLasting = (fault instanceof DriverFault driver && driver.isLasting())
                 || (fault instanceof ArtifactFault artifact && artifact.isLasting());
         if (isLasting) {
@@ -455,6 +452,7 @@ final class TaskRunner {
         }
         isStopping = true;
         runs.abandonStart();
+        preparation.cancel();
         if (step == Step.WAITING && runCount > 0 && !wasPaused) {
             resume();
         } else if (step == Step.WAITING || step == Step.PAUSED) {

@@ -84,9 +84,14 @@ final class TaskSetup {
         }
     }
 
+    /** Creates the directories that are missing. */
+    void createDirectories() throws IOException {
+        directories.create(task.name());
+    }
+
     /** Creates the directories, writes the payload and templates, and downloads artifacts. */
     List<WrittenTemplate> prepare() throws IOException, DriverFault, ArtifactFault {
-        directories.create(task.name());
+        createDirectories();
         driver.prepareDirectories(launch("prepare", Map.of()));
         try (TaskFiles files = files()) {
             linkSharedDirectory(files);
@@ -94,7 +99,7 @@ final class TaskSetup {
             writePayload(files);
             TaskVariables onMachine = variables(false);
             for (Artifact artifact : settings.artifacts()) {
-                TaskRules.download(artifact, onMachine).into(files);
+                parts.artifacts().fetch(TaskRules.download(artifact, onMachine), files);
             }
             return templates(files, null).write(settings.templates(), List.of());
         } catch (EscapingPathException e) {

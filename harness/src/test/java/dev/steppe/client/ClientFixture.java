@@ -46,10 +46,16 @@ final class ClientFixture implements AutoCloseable {
     }
 
     ClientFixture(Path directory, String engine, Map<String, ClientConfig.Volume> volumes) throws OperatingFault {
-        config = ClientConfig.in(directory)
-                .withDriver("docker", Map.of("socket", engine.isEmpty() ? "/no/engine" : engine))
+        this(ClientConfig.in(directory).withVolumes(volumes), engine);
+    }
+
+    ClientFixture(Path directory, ClientSettings settings) throws OperatingFault {
+        this(ClientConfig.in(directory).withSettings(settings), "");
+    }
+
+    private ClientFixture(ClientConfig plain, String engine) throws OperatingFault {
+        config = plain.withDriver("docker", Map.of("socket", engine.isEmpty() ? "/no/engine" : engine))
                 .withDriver("raw_exec", Map.of("enabled", "true"))
-                .withVolumes(volumes)
                 .withClocks(clock, () -> clock.time() + wallOffsetMs.get());
         client = ClientRuntime.open(config, NODE, reports);
     }

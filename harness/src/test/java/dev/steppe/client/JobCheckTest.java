@@ -65,7 +65,7 @@ final class JobCheckTest {
             UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ key `k` }}"; }
             UNSUPPORTED | leads out | '' | template { destination = "${NOMAD_ALLOC_DIR}/logs/a" }
             UNSUPPORTED | reads the variable db@other | '' | template {; destination = "a"; data = "{{ nomadVar `db@other` }}"; }
-            UNSUPPORTED | cannot be fetched | '' | artifact { source = "git::https://example.com/a" }
+            UNSUPPORTED | cannot be fetched | '' | artifact { source = "git::file:///srv/a" }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "s3://${meta.bucket}/a" }
             IGNORED     | "web" is not registered in Consul | service { name = "web" } | ''
             IGNORED     | "web" is not registered in any catalog | service {; name = "web"; provider = "nomad"; } | ''
@@ -73,7 +73,6 @@ final class JobCheckTest {
             IGNORED     | check.address_mode | service {; port = "80"; check {; type = "tcp"; address_mode = "alloc"; }; } | ''
             IGNORED     | header.Connection | service {; port = "80"; check {; type = "http"; header { Connection = ["a"] }; }; } | ''
             IGNORED     | network.dns has no effect | network {; dns { servers = ["192.0.2.1"] }; } | driver = "exec"; config { command = "a" }
-            IGNORED     | ephemeral_disk.sticky | ephemeral_disk { sticky = true } | ''
             IGNORED     | update.stagger | update { stagger = "1s" } | ''
             IGNORED     | migrate.min_healthy_time | migrate { min_healthy_time = "1s" } | ''
             IGNORED     | restart.render_templates | restart { render_templates = true } | ''

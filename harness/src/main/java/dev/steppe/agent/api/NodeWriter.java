@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes nodes: whole, and as rows of a list. */
 public final class NodeWriter {
     /** The attribute of a node that names where its client has this API, {@code HOST:PORT}. */
-    public static final String ADDRESS_ATTRIBUTE = "unique.advertise.address";
+    public static final String ADDRESS_ATTRIBUTE = Node.ADDRESS_ATTRIBUTE;
 
     /** The release of Nomad whose API agents serve; programs compare it to find out what they may request. */
     public static final String API_VERSION = "1.11.3";
@@ -170,7 +170,9 @@ public final class NodeWriter {
         // The capacity is what the client has found, less what is reserved.
         long cpuMhz = found(spec, "cpu.totalcompute", 0, capacity.cpuMhz());
         long memoryMb = found(spec, "memory.totalbytes", MEBIBYTE_BITS, capacity.memoryMb());
-        long diskMb = found(spec, "unique.storage.bytesfree", MEBIBYTE_BITS, capacity.diskMb());
+        // Clients of earlier releases offer what was free when they started.
+        String disk = spec.attributes().containsKey("unique.storage.bytesoffered") ? "bytesoffered" : "bytesfree";
+        long diskMb = found(spec, "unique.storage." + disk, MEBIBYTE_BITS, capacity.diskMb());
         ObjectNode total = node.putObject("NodeResources");
         ObjectNode cpu = total.putObject("Cpu").put("CpuShares", cpuMhz);
         cpu.put("TotalCpuCores", equipment.cores().ids().size());

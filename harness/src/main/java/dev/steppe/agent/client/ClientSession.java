@@ -24,6 +24,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the thread that also owns its {@link ServerRequests}; only {@link #changed} is called by another one.
  */
 public final class ClientSession implements Agent, ClientListener {
-    /** Ended allocations whose files stay on the machine; the oldest go first. */
-    static final int ENDED_KEPT_MAX = 50;
+    /** Ended allocations that are remembered, so that a late answer does not start them again. */
+    private static final int ENDED_KEPT_MAX = 50;
 
     private static final long RETRY_MS = 500;
     /** Between two reports: an allocation that starts changes several times, and others may start with it. */
@@ -72,6 +73,7 @@ public final class ClientSession implements Agent, ClientListener {
     private final StoredTaskStates taskStates = new StoredTaskStates();
     private final VariableWatch variableWatch;
     private final ShutdownWatch shutdownWatch;
+    private final DiskRequests disks;
     private @Nullable ClientRuntime runtime;
     private volatile boolean isRegistered;
     /** Changes of the machine that the servers know of. */
@@ -141,6 +143,8 @@ public final class ClientSession implements Agent, ClientListener {
         this.servers = servers;
         variableWatch = new VariableWatch(servers, this::nowMs);
         shutdownWatch = new ShutdownWatch(servers, this::nowMs);
+        disks = new DiskRequests(
+                servers, () -> Objects.requireNonNull(runtime).node().id());
         this.clock = clock;
         this.warnings = warnings;
     }
@@ -194,6 +198,11 @@ public final class ClientSession implements Agent, ClientListener {
             answered.completeExceptionally(DriverFault.passing("too many requests to the servers are waiting"));
         }
         return answered;
+    }
+
+    @Override
+    public DiskRequests disks() {
+        return disks;
     }
 
     @Override
@@ -334,6 +343,7 @@ public final class ClientSession implements Agent, ClientListener {
     private void onAssigned(ClientRuntime client, Assigned assigned) {
         isComparisonWanted = true; // Also without allocations: the servers may await the end of a forgotten one.
         seenIndex = assigned.index();
+        client.disk().compare(); // A forced garbage collection ends with this answer, too.
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
         for (Assignment assignment : assigned.assignments()) {
             wanted.add(assignment.id());
@@ -551,11 +561,11 @@ public final class ClientSession implements Agent, ClientListener {
             run.hasEnded = true;
             shutdownWatch.ended(id);
             ended.addLast(id);
+            client.disk().release(id);
         }
         while (ended.size() > ENDED_KEPT_MAX) {
             AllocationId oldest = ended.removeFirst();
             runs.remove(oldest);
-            client.forget(oldest);
             taskStates.forget(oldest);
         }
     }

@@ -110,7 +110,7 @@ public record AgentConfig(
      * @param ports those that tasks may get
      * @param drivers the options of each driver, by its name; checked for the drivers that list theirs
      * @param volumes of the machine that jobs may use, by name
-     * @param tls the client's own certificate; null to use that of the agent
+     * @param tls the client's own certificate; null to use the agent's
      * @param settings what the client itself acts on
      */
     public record Client(

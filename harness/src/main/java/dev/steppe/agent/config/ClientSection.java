@@ -76,6 +76,8 @@ final class ClientSection {
         ClientSettings defaults = ClientSettings.DEFAULT;
         return ClientSettings.builder()
                 .machine(machine())
+                .disk(DiskSettings.disk(section))
+                .artifacts(DiskSettings.artifacts(section.section("artifact")))
                 .disabledDrivers(drivers.disabled())
                 .remoteExecDisabled(section.flag("disable_remote_exec", false))
                 .killTimeoutMaxMs(section.timeMs("max_kill_timeout", defaults.killTimeoutMaxMs()))

@@ -79,9 +79,8 @@ final class NomadSettings {
             new Ignored(
                     "client",
                     "network_speed cpu_disable_dmidecode disk_free_mb cgroup_parent bind_wildcard_default_host_network"
-                            + " gc_interval gc_disk_usage_threshold gc_inode_usage_threshold gc_max_allocs"
-                            + " gc_parallel_destroys gc_volumes_on_node_gc host_volumes_dir host_volume_plugin_dir"
-                            + " common_plugin_dir node_max_allocs nomad_service_discovery users artifact template"
+                            + " gc_volumes_on_node_gc host_volumes_dir host_volume_plugin_dir"
+                            + " common_plugin_dir node_max_allocs nomad_service_discovery users template"
                             + " fingerprint",
                     FIXED));
 

@@ -47,6 +47,7 @@ final class ApiRoutes {
         routes.addAll(AllocationRoutes.routes());
         routes.addAll(new TaskRoutes(files).routes());
         routes.addAll(new FileRoutes(files).routes());
+        routes.addAll(new DiskRoutes().routes());
         routes.addAll(new ExecRoute().routes());
         routes.addAll(NodeRoutes.routes());
         routes.addAll(NodeMetaRoutes.routes());

@@ -1,5 +1,6 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.agent.api.PublicIds;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
@@ -7,9 +8,12 @@ import dev.steppe.agent.http.Route.Endpoint;
 import dev.steppe.agent.json.JobRequest;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.download.ResponseStream;
+import dev.steppe.gateway.Predecessor;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import io.vertx.core.Vertx;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +155,11 @@ public final class ApiServer implements AutoCloseable {
                 });
         servers.put(region, server);
         return (tls == null ? "http://" : "https://") + host + ":" + server.port();
+    }
+
+    /** Requests the data of an ended allocation from the agent of its node. Blocks. */
+    public ResponseStream snapshot(String region, Predecessor source) throws IOException {
+        return forwarder.download(source.address(), DiskRoutes.snapshotPath(new PublicIds(region).text(source.id())));
     }
 
     /** Ends every connection, held read and thread. */

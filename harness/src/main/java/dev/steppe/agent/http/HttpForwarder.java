@@ -7,6 +7,7 @@ import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.download.ResponseStream;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -37,11 +38,13 @@ final class HttpForwarder {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final int OK = 200;
+    private static final int FORBIDDEN = 403;
     private static final int ERROR = 500;
     private static final int UNREACHABLE = 502;
     private static final int CONNECT_MAX_MS = 5_000;
     private static final int READ_MAX_MS = 1_000;
     private static final int CHANGE_MAX_MS = 30_000;
+    private static final int SILENCE_MAX_MS = 20_000;
     private static final int CONNECTIONS_MAX = 256;
     /** WebSockets to one agent. */
     private static final int SOCKETS_MAX = 256;
@@ -79,6 +82,10 @@ final class HttpForwarder {
 
     /** Sends the request to the agent at {@code address}, {@code HOST:PORT}. */
     void forward(String address, Request request, Exchange exchange) {
+        if (exchange.client() != null) { // The other agent would see the certificate of this one.
+            exchange.answer(Answers.text(FORBIDDEN, "the request of a client is not passed on: send it to " + address));
+            return;
+        }
         if (request.isForwarded()) {
             exchange.answer(Answers.text(
                     ERROR,
@@ -161,6 +168,22 @@ final class HttpForwarder {
                         : Future.failedFuture("status " + response.statusCode()))
                 .toCompletionStage()
                 .<@Nullable JsonNode>handle((body, fault) -> fault == null ? json(body) : null);
+    }
+
+    /** Reads a long response of the agent at {@code address}. Blocks. */
+    ResponseStream download(String address, String path) throws IOException {
+        if (!isPermitted(address)) {
+            throw new IOException("without TLS, agents are on this machine, and " + address + " is not");
+        }
+        return ResponseStream.send(
+                client.request(options(address, HttpMethod.GET, path)).compose(sent -> {
+                    if (hasTls && !HttpTls.mayAnswer(sent.connection(), path)) {
+                        sent.reset();
+                        return Future.failedFuture(wrongCertificate(address));
+                    }
+                    return Future.succeededFuture(sent);
+                }),
+                SILENCE_MAX_MS);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.access.Principal;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,11 @@ interface HttpServer extends AutoCloseable {
         /** The body of a request that is too large to be collected; null if the body is in the request. */
         @Nullable
         Upload upload();
+
+        /** The sender if it has shown the certificate of a node's client, which is good for one route; else null. */
+        default @Nullable Principal client() {
+            return null;
+        }
 
         /** Whether the client asked for a WebSocket. */
         boolean isUpgrade();

@@ -1,5 +1,6 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.access.Principal;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Socket;
@@ -53,6 +54,7 @@ final class VertxExchange implements Exchange, Stream {
     private @Nullable Lease requestLease;
     private boolean isRequestInUse;
     private volatile @Nullable Upload upload;
+    private volatile @Nullable Principal client;
 
     VertxExchange(HttpServerRequest request, Context context, MemoryBudget budget) {
         this.request = request;
@@ -195,6 +197,16 @@ final class VertxExchange implements Exchange, Stream {
     @Override
     public @Nullable Upload upload() {
         return upload;
+    }
+
+    @Override
+    public @Nullable Principal client() {
+        return client;
+    }
+
+    /** Before the request is handled. */
+    void sentBy(Principal sender) {
+        client = sender;
     }
 
     @Override

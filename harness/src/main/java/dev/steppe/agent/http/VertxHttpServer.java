@@ -10,6 +10,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.Set;
@@ -94,7 +95,7 @@ final class VertxHttpServer implements HttpServer {
             VertxExchange exchange = new VertxExchange(request, loops.getOrCreateContext(), binding.responses());
             if (refused.contains(request.connection())) {
                 exchange.answerAndClose(TOO_MANY, connections.sentence() + ": close one, and try again");
-            } else if (tls == null || isAuthorized(request.connection())) {
+            } else if (tls == null || isAuthorized(request, exchange)) {
                 new VertxRequestReader(request, exchange, binding.requests(), binding.bodyMaxBytes(), handler).start();
             } else {
                 exchange.answerAndClose(
@@ -125,9 +126,16 @@ final class VertxHttpServer implements HttpServer {
         }
     }
 
-    /** Every route is listed for operators. Decided before the body is read, and before anything is passed on. */
-    private static boolean isAuthorized(HttpConnection connection) {
-        Principal principal = HttpTls.principal(connection);
+    /**
+     * Every route is listed for operators; a client may only request the data that it takes over. Decided before the
+     * body is read, and before anything is passed on.
+     */
+    private static boolean isAuthorized(HttpServerRequest request, VertxExchange exchange) {
+        Principal principal = HttpTls.principal(request.connection());
+        if (principal != null && principal.kind() == Principal.Kind.NODE) {
+            exchange.sentBy(principal);
+            return DiskRoutes.isSnapshotRequest(request.method().name(), request.uri());
+        }
         return principal != null && Authorizer.isUnrestricted(principal, Role.OPERATOR);
     }
 

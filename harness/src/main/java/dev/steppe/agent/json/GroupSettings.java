@@ -131,13 +131,25 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      *
      * @param mode {@code any}, {@code file} or {@code dir}
      * @param options such as {@code checksum} and {@code archive}
+     * @param isInsecure whether any certificate of the server is accepted
      */
     public record Artifact(
             String source,
             String destination,
             String mode,
             SortedMap<String, String> options,
-            SortedMap<String, String> headers) {}
+            SortedMap<String, String> headers,
+            boolean isInsecure) {
+        /** From a server whose certificate is checked. */
+        public Artifact(
+                String source,
+                String destination,
+                String mode,
+                SortedMap<String, String> options,
+                SortedMap<String, String> headers) {
+            this(source, destination, mode, options, headers, false);
+        }
+    }
 
     /**
      * A file that is written before the task starts.

@@ -250,12 +250,14 @@ public final class GroupSettingsReader {
     }
 
     private static Artifact artifact(ObjectReader artifact) {
+        artifact.flag("Chown", false); // An artifact always belongs to the task's user.
         return new Artifact(
                 artifact.text("GetterSource", ""),
                 artifact.text("RelativeDest", "local/"),
                 artifact.keyword("GetterMode", "any"),
                 artifact.textMap("GetterOptions"),
-                artifact.textMap("GetterHeaders"));
+                artifact.textMap("GetterHeaders"),
+                artifact.flag("GetterInsecure", false));
     }
 
     private static Template template(ObjectReader template) {

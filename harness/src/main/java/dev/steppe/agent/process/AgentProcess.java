@@ -64,6 +64,8 @@ public final class AgentProcess implements AutoCloseable {
                 started.limits().httpPerAddressMax());
         ApiServer opened = new ApiServer(List.of(access), world.wallClock()::time, options);
         api = opened;
+        machines.forEach(
+                machine -> machine.session().disks().connect(source -> opened.snapshot(started.region(), source)));
         address = opened.listen(
                 started.region(), started.http().host(), started.http().port());
     }

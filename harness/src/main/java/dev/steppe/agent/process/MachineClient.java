@@ -7,6 +7,7 @@ import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.client.ClientListener;
 import dev.steppe.client.ClientRuntime;
+import dev.steppe.client.DiskPeers;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
 import java.util.ArrayDeque;
@@ -83,6 +84,11 @@ public final class MachineClient implements ClientListener, NodeClient, AutoClos
     @Override
     public CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id) {
         return session.variables(id);
+    }
+
+    @Override
+    public DiskPeers disks() {
+        return session.disks();
     }
 
     @Override

@@ -197,7 +197,8 @@ public final class ConfinedDirectory {
         }
     }
 
-    private boolean isMountPoint(Path path) {
+    /** Whether something is mounted at this path, which has no links. */
+    public boolean isMountPoint(Path path) {
         return mountPoints.contains(path.toString());
     }
 

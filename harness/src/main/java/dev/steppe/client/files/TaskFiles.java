@@ -105,17 +105,26 @@ public final class TaskFiles implements Closeable {
 
     /** Creates a directory and its parents, unless they exist. */
     public void createDirectories(Path path) throws IOException {
+        createDirectories(path, DIRECTORY_MODE, Owner.NONE);
+    }
+
+    /** The same with a mode and an owner for the last one, if that is new. */
+    public void createDirectories(Path path, int mode, Owner owner) throws IOException {
         try (Location directory = confined.walk(path, true, this::createDirectory)) {
-            createDirectory(directory);
+            createDirectory(directory, mode, owner);
             directory.openDirectory().close();
         }
     }
 
     private void createDirectory(Location location) throws IOException {
+        createDirectory(location, DIRECTORY_MODE, Owner.NONE);
+    }
+
+    private void createDirectory(Location location, int mode, Owner owner) throws IOException {
         synchronized (DIRECTORY_CREATION) {
             if (location.attributesIfPresent() == null) {
                 Path staged = Files.createDirectory(temporary());
-                finish(staged, DIRECTORY_MODE, Owner.NONE);
+                finish(staged, mode, owner);
                 move(staged, location);
             }
         }
@@ -135,9 +144,9 @@ public final class TaskFiles implements Closeable {
     }
 
     /** Moves a {@link #temporary} file to its place. */
-    public void place(Path temporary, Path path, int mode) throws IOException {
+    public void place(Path temporary, Path path, int mode, Owner owner) throws IOException {
         try (Location file = locateNew(path)) {
-            finish(temporary, mode, Owner.NONE);
+            finish(temporary, mode, owner);
             move(temporary, file);
         }
     }

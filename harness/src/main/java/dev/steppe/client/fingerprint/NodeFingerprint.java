@@ -78,6 +78,9 @@ public final class NodeFingerprint {
         attributes.put("memory.totalbytes", Long.toString(memoryBytes));
         attributes.put("unique.storage.volume", store.name());
         attributes.put("unique.storage.bytestotal", Long.toString(store.getTotalSpace()));
+        // Not what is free: the allocations that have filled the disk are counted by their own size.
+        long diskBytes = totals.diskMb() > 0 ? totals.diskMb() * MIB : store.getTotalSpace();
+        attributes.put("unique.storage.bytesoffered", Long.toString(diskBytes));
         attributes.put("unique.storage.bytesfree", Long.toString(freeDiskBytes));
         networks.stream()
                 .flatMap(network -> network.addresses().stream())
@@ -97,7 +100,7 @@ public final class NodeFingerprint {
                 .capacity(new Resources(
                         left(usableMhz, reserved.cpuMhz()),
                         left(memoryBytes / MIB, reserved.memoryMb()),
-                        left(totals.diskMb() > 0 ? totals.diskMb() : freeDiskBytes / MIB, reserved.diskMb())))
+                        left(diskBytes / MIB, reserved.diskMb())))
                 .equipment(equipment.toBuilder()
                         .drivers(health)
                         .cores(new Equipment.Cores(cores, processors.coreMhz()))

@@ -20,12 +20,16 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
+import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,14 +42,19 @@ final class ArtifactDownloadTest {
 
     private final Map<String, byte[]> files = new ConcurrentHashMap<>();
     private final AtomicReference<String> authorization = new AtomicReference<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
     private HttpServer server;
     private Path task;
+    private ArtifactLimits limits = ArtifactLimits.DEFAULT;
+    private Map<String, String> environment = Map.of();
 
     @BeforeEach
     void serve() throws IOException {
         task = Files.createDirectory(scratch.resolve("task"));
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
+            requests.add(exchange.getRequestURI() + " "
+                    + exchange.getRequestHeaders().getFirst("Proxy-Authorization"));
             byte[] content = files.get(exchange.getRequestURI().getPath());
             if (exchange.getRequestURI().getPath().equals("/moved")) {
                 exchange.getResponseHeaders().set("Location", "/tool");
@@ -72,12 +81,22 @@ final class ArtifactDownloadTest {
 
     private void fetch(String name, String destination, String mode, Map<String, String> options) throws ArtifactFault {
         String address = "http://127.0.0.1:" + server.getAddress().getPort() + "/" + name;
-        fetch(ArtifactDownload.of(address, destination, mode, options, Map.of()));
+        fetch(of(address, destination, mode, options));
+    }
+
+    private static ArtifactDownload of(String source, String destination, String mode, Map<String, String> options)
+            throws ArtifactFault {
+        return ArtifactDownload.of(new ArtifactRequest(source, destination, mode, options, Map.of(), false));
+    }
+
+    private String mode(String path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(task.resolve(path)));
     }
 
     private void fetch(ArtifactDownload download) throws ArtifactFault {
-        try (TaskFiles taskFiles = new TaskFiles(task)) {
-            download.into(taskFiles);
+        try (TaskFiles taskFiles = new TaskFiles(task);
+                ArtifactFetcher fetcher = new ArtifactFetcher(limits, environment)) {
+            fetcher.fetch(download, taskFiles);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -86,12 +105,12 @@ final class ArtifactDownloadTest {
     private void fetchAs(String userInfo, String name) throws ArtifactFault {
         String address =
                 "http://" + userInfo + "@127.0.0.1:" + server.getAddress().getPort() + "/" + name;
-        fetch(ArtifactDownload.of(address, "local/file", "file", Map.of(), Map.of()));
+        fetch(of(address, "local/file", "file", Map.of()));
     }
 
     /** An archive made by the system's tar. */
     private byte[] tar(String script) throws IOException, InterruptedException {
-        Path source = Files.createDirectory(scratch.resolve("source"));
+        Path source = Files.createTempDirectory(scratch, "source");
         Process tar = new ProcessBuilder("sh", "-c", script)
                 .directory(source.toFile())
                 .start();
@@ -209,19 +228,101 @@ final class ArtifactDownloadTest {
     void aDamagedArchiveIsRefused() throws Exception {
         byte[] whole = tar("seq 10000 > x; tar -c x");
         files.put("/cut.tar", Arrays.copyOf(whole, 5_000));
-        assertTrue(refusal(() -> fetch("cut.tar", "local", "any", Map.of())).contains("ends in the middle"));
+        assertTrue(refusal(() -> fetch("cut.tar", "local", "any", Map.of())).contains("Truncated"));
         whole[3]++;
         files.put("/odd.tar", whole);
         assertTrue(refusal(() -> fetch("odd.tar", "local", "any", Map.of())).contains("damaged"));
     }
 
     @Test
-    void otherSourcesAreRefusedAtOnce() {
-        for (String source : new String[] {"git::https://example.com/a.git", "s3://bucket/a", "/etc/passwd"}) {
-            String refusal = refusal(() -> ArtifactDownload.of(source, "local", "any", Map.of(), Map.of()));
-            assertTrue(refusal.endsWith("cannot be fetched; clients know http:// and https:// only"), refusal);
+    void unpacksEveryCompression() throws Exception {
+        for (String kind : List.of("gzip gz", "bzip2 bz2", "xz xz", "zstd zst")) {
+            String program = kind.substring(0, kind.indexOf(' '));
+            String ending = kind.substring(kind.indexOf(' ') + 1);
+            files.put("/a.tar." + ending, tar("seq 50000 > " + program + "; tar -c " + program + " | " + program));
+            files.put("/single." + ending, tar("echo " + program + " | " + program));
+            fetch("a.tar." + ending, "local", "any", Map.of());
+            fetch("single." + ending, "local", "any", Map.of());
+            assertEquals(
+                    50_000, Files.readAllLines(task.resolve("local/" + program)).size());
+            assertEquals(program + "\n", Files.readString(task.resolve("local/single")));
         }
-        String packed = refusal(() -> ArtifactDownload.of("https://a/b.tar.xz", "local", "any", Map.of(), Map.of()));
-        assertTrue(packed.contains("make it a .tar.gz or .zip"), packed);
+    }
+
+    @Test
+    void aStreamedZipKeepsModesAndLinks() throws Exception {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipArchiveOutputStream zip = new ZipArchiveOutputStream(bytes)) {
+            for (int mode : new int[] {0100640, 0104750, 0120777}) {
+                ZipArchiveEntry entry = new ZipArchiveEntry(Integer.toOctalString(mode));
+                entry.setUnixMode(mode);
+                zip.putArchiveEntry(entry);
+                zip.write(scratch.toString().getBytes(StandardCharsets.UTF_8));
+                zip.closeArchiveEntry();
+            }
+        }
+        files.put("/download", bytes.toByteArray());
+        fetch("download?archive=zip", "local", "any", Map.of());
+        assertEquals("rw-r-----", mode("local/100640"));
+        assertEquals(0100750, Files.getAttribute(task.resolve("local/104750"), "unix:mode"), "without setuid");
+        assertEquals(scratch, Files.readSymbolicLink(task.resolve("local/120777")));
+    }
+
+    @Test
+    void takesASubdirectoryOrTheOnlyFileOfAnArchive() throws Exception {
+        files.put(
+                "/app.tgz", tar("mkdir -p app-1/bin; mkdir -m 700 app-1/key; echo run > app-1/bin/app; tar -cz app-1"));
+        fetch("app.tgz//*", "local", "any", Map.of());
+        assertEquals("run\n", Files.readString(task.resolve("local/bin/app")));
+        assertEquals("rwx------", mode("local/key"));
+        fetch("app.tgz", "local/program", "file", Map.of());
+        assertEquals("run\n", Files.readString(task.resolve("local/program")));
+        assertTrue(
+                refusal(() -> fetch("app.tgz//other", "local", "any", Map.of())).endsWith("nothing in other"));
+    }
+
+    @Test
+    void findsAChecksumInAList() throws Exception {
+        files.put("/tool", "a\n".getBytes(StandardCharsets.UTF_8));
+        files.put("/gnu", tar("echo a > tool; echo b > my-tool; sha256sum my-tool tool"));
+        files.put("/bsd", tar("echo a > tool; sha512sum --tag tool"));
+        files.put("/old", tar("echo b > tool; md5sum tool"));
+        String list = "file:http://127.0.0.1:" + server.getAddress().getPort();
+        fetch("tool", "local/", "file", Map.of("checksum", list + "/gnu"));
+        fetch("tool", "local/", "any", Map.of("checksum", list + "/bsd", "filename", "renamed"));
+        assertEquals(-1, Files.mismatch(task.resolve("local/tool"), task.resolve("local/renamed")));
+        assertTrue(refusal(() -> fetch("tool", "local/", "any", Map.of("checksum", list + "/old")))
+                .contains("instead of"));
+    }
+
+    @Test
+    void keepsToTheLimitsOfTheClient() throws Exception {
+        limits = new ArtifactLimits(0, 20_000, 0, 100_000, 3, List.of());
+        files.put("/large", new byte[20_001]);
+        files.put("/bomb.tgz", tar("head -c 60000 /dev/zero | tee a > b; tar -cz a b"));
+        files.put("/many.tgz", tar("touch a b c d; tar -cz a b c d"));
+        assertTrue(refusal(() -> fetch("large", "local", "any", Map.of())).endsWith("http_max_size"));
+        assertTrue(refusal(() -> fetch("bomb.tgz", "local", "any", Map.of())).contains("more than 100000 bytes"));
+        assertTrue(refusal(() -> fetch("many.tgz", "local", "any", Map.of())).contains("more than 3 entries"));
+    }
+
+    @Test
+    void goesThroughTheProxyOfTheEnvironment() throws Exception {
+        files.put("/file", new byte[3]);
+        environment = Map.of(
+                "http_proxy", "http://a:b@127.0.0.1:" + server.getAddress().getPort());
+        fetch(of("http://files.invalid:81/file?v=1", "local/", "any", Map.of()));
+        assertEquals(List.of("http://files.invalid:81/file?v=1 Basic YTpi"), requests);
+        assertEquals(3, Files.size(task.resolve("local/file")));
+    }
+
+    @Test
+    void otherSourcesAreRefusedAtOnce() {
+        for (String source : List.of("s3::https://files.invalid/a", "gcs::https://files.invalid/a", "s3://a/b", "/a")) {
+            String refusal = refusal(() -> of(source, "local", "any", Map.of()));
+            assertTrue(refusal.contains("clients know http://, https:// and git:: only"), refusal);
+        }
+        String packed = refusal(() -> of("https://a/b", "local", "any", Map.of("archive", "rar")));
+        assertTrue(packed.contains("write false, or one of tar, tar.gz"), packed);
     }
 }
