@@ -76,7 +76,8 @@ final class JobCheckTest {
             IGNORED     | update.stagger | update { stagger = "1s" } | ''
             IGNORED     | migrate.min_healthy_time | migrate { min_healthy_time = "1s" } | ''
             IGNORED     | restart.render_templates | restart { render_templates = true } | ''
-            IGNORED     | action (Actions) has no effect | '' | action "a" { command = "b" }
+            INVALID     | (Actions[0].Command) is missing | '' | action "a" { args = ["b"] }
+            INVALID     | (Actions[0].Name) must have 1 to 128 | '' | action "a b" { command = "b" }
             IGNORED     | logs.max_files | '' | logs { max_files = 0 }
             IGNORED     | uses attr.consul.version | '' | template {; destination = "a"; data = "{{ env `attr.consul.version` }}"; }
             IGNORED     | uses attr.platform.aws.ami-id | '' | env { A = "${attr.platform.aws.ami-id}" }

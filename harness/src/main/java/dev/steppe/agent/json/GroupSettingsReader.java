@@ -111,6 +111,7 @@ public final class GroupSettingsReader {
             refuse(own, UNSUPPORTED_OF_TASK);
             refuseIdentities(own);
             own.part("Resources");
+            own.drop(TaskAction.FIELD); // Read when an action is run: a malformed one must not fail the task.
             tasks.put(task, task(own, restart(own.part("RestartPolicy"), restart), dns));
             finish(own);
         }
