@@ -9,6 +9,7 @@ import dev.steppe.client.driver.TaskOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code localhost/busybox:test}.
  */
 final class DockerDriverTest {
-    private static final String ENGINE = System.getProperty("container.engine", "");
+    private static final String ENGINE = RealEngine.SOCKET;
 
     @TempDir
     private Path scratch;
@@ -27,15 +28,26 @@ final class DockerDriverTest {
     @Tag("campaign")
     void keepsTheContract() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
+        assertKeepsTheContract(DockerDriver::new);
+    }
+
+    @Test
+    @Tag("campaign")
+    void podmanKeepsTheContract() throws Exception {
+        assumeTrue(RealEngine.isPodman(), "skipped: -Dcontainer.engine= names no Podman");
+        assertKeepsTheContract(PodmanDriver::new);
+    }
+
+    private void assertKeepsTheContract(Supplier<TaskDriver> drivers) throws Exception {
         List<String> breaches = new TaskDriverContract(scratch) {
             @Override
             protected TaskDriver driver() {
-                return new DockerDriver();
+                return drivers.get();
             }
 
             @Override
             protected Map<String, String> options() {
-                return Map.of("socket", ENGINE);
+                return Map.of("socket", ENGINE, "socket_path", ENGINE);
             }
 
             @Override
