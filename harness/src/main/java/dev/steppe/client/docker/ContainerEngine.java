@@ -122,7 +122,7 @@ final class ContainerEngine implements AutoCloseable {
             if (container.isMissingNode()) {
                 throw DriverFault.passing("the container " + name + " was removed while it was started");
             } else if (container.at("/State/Status").asText().equals("created")) {
-                begin(name, spec.launch(), container);
+                begin(name, spec, container);
             }
             return follow(container);
         } finally {
@@ -155,18 +155,24 @@ final class ContainerEngine implements AutoCloseable {
         if (network.startsWith(PodmanOptions.TASK_NETWORK)) {
             String task = network.substring(PodmanOptions.TASK_NETWORK.length());
             spec.setHost("NetworkMode", "container:" + runningContainer(launch.allocationId(), task));
+        } else if (spec.config().text("network_mode", "").isEmpty()
+                && podmanHost.at("/security/rootless").asBoolean()) {
+            // As Podman's command does; its Docker API would build a bridge.
+            spec.setHost("NetworkMode", podmanHost.path("rootlessNetworkCmd").asText("slirp4netns"));
         }
         Request create = Request.post("/containers/create?name=" + name, spec.body());
+        JsonNode created;
         try {
-            client.ask(create, RESPONSE_MAX_MS);
+            created = client.ask(create, RESPONSE_MAX_MS);
         } catch (Refused e) {
             if (e.status() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;
             }
             // The image may have been removed since it was fetched.
             fetcher.fetch(spec.image(), launch.directories().task(), event -> {});
-            client.ask(create, RESPONSE_MAX_MS);
+            created = client.ask(create, RESPONSE_MAX_MS);
         }
+        created.path("Warnings").forEach(warning -> LOG.log(Level.WARNING, "{0}: {1}", name, warning.asText()));
     }
 
     private IdMapping engineIds() throws IOException {
@@ -186,9 +192,12 @@ final class ContainerEngine implements AutoCloseable {
                 + "\", which has no running container; make it a prestart sidecar with the same driver");
     }
 
-    private void begin(String name, TaskLaunch launch, JsonNode container) throws IOException {
+    private void begin(String name, ContainerSpec spec, JsonNode container) throws IOException {
+        if (spec.hasHost("Ulimits") && container.at("/HostConfig/Ulimits").isEmpty()) {
+            LOG.log(Level.WARNING, "{0} runs without its ulimit, which the engine has dropped", name);
+        }
         try {
-            ContainerDirectories.handOver(launch, userOnMachine(name, container));
+            ContainerDirectories.handOver(spec.launch(), userOnMachine(name, spec, container));
             client.ask(Request.post("/containers/" + name + "/start", null), RESPONSE_MAX_MS);
         } catch (IOException e) {
             delete(name);
@@ -196,10 +205,10 @@ final class ContainerEngine implements AutoCloseable {
         }
     }
 
-    private Owner userOnMachine(String name, JsonNode container) throws IOException {
+    private Owner userOnMachine(String name, ContainerSpec spec, JsonNode container) throws IOException {
         Owner user =
                 ContainerUser.resolve(client, name, container.at("/Config/User").asText());
-        if (isPodman() && !container.at("/HostConfig/UsernsMode").asText().isEmpty()) {
+        if (isPodman() && spec.hasHost("UsernsMode")) {
             JsonNode details = client.ask(Request.get("/libpod/containers/" + name + "/json"), RESPONSE_MAX_MS);
             user = IdMapping.ofContainer(details.at("/HostConfig/IDMappings")).outside(user);
         }

@@ -102,6 +102,10 @@ final class ContainerSpec {
         put(host, field, value);
     }
 
+    boolean hasHost(String field) {
+        return host.containsKey(field);
+    }
+
     static void put(Map<String, Object> object, String field, Object value) {
         if (!List.of("", 0L, List.of(), Map.of()).contains(value)) {
             object.put(field, value);

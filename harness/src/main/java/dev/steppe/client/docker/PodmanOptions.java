@@ -49,9 +49,7 @@ final class PodmanOptions {
 
     private void readNetwork() throws DriverFault {
         String network = config.text("network_mode", "");
-        if (network.isEmpty()) {
-            spec.setHost("NetworkMode", "default"); // A bridge for root, a network in user space for others.
-        } else if (network.contains(":") && !network.startsWith(TASK_NETWORK)) {
+        if (network.contains(":") && !network.startsWith(TASK_NETWORK)) {
             rights.privileged("network_mode", network);
         }
         spec.setDns(config.texts("dns"), List.of(), List.of());

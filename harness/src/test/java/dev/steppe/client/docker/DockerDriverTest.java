@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskDriverContract;
 import dev.steppe.client.driver.TaskOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class DockerDriverTest {
     }
 
     private void assertKeepsTheContract(Supplier<TaskDriver> drivers) throws Exception {
+        Files.setAttribute(scratch, "unix:mode", 0711); // For an engine that is rootless.
         List<String> breaches = new TaskDriverContract(scratch) {
             @Override
             protected TaskDriver driver() {

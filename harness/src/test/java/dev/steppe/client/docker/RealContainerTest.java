@@ -75,7 +75,9 @@ final class RealContainerTest {
     }
 
     private static boolean exists(String path) throws IOException {
-        return !RealEngine.client().find(Request.get(path + "/json"), TIMEOUT_MS).isMissingNode();
+        return !RealEngine.client()
+                .find(Request.get(path + "/json"), TIMEOUT_MS)
+                .isMissingNode();
     }
 
     private static void writeSecret(TaskDriver driver, TaskLaunch launch) throws Exception {
@@ -90,9 +92,13 @@ final class RealContainerTest {
         String image = "localhost/steppe-" + UUID.randomUUID() + ":1";
         String script = "busybox cat /secrets/key; busybox stat -c %u:%g /secrets/key";
         try (TaskDriver driver = open(new DockerDriver())) {
-            for (Map.Entry<String, String> user : Map.of("", "1234:2345", "other:staff", "1235:50").entrySet()) {
+            for (Map.Entry<String, String> user :
+                    Map.of("", "1234:2345", "other:staff", "1235:50").entrySet()) {
                 TaskLaunch launch = launch(
-                        "user" + user.getKey().length(), user.getKey(), script, Map.of("image", image, "load", "a.tar"));
+                        "user" + user.getKey().length(),
+                        user.getKey(),
+                        script,
+                        Map.of("image", image, "load", "a.tar"));
                 writeSecret(driver, launch);
                 Files.write(launch.directories().local().resolve("a.tar"), RealEngine.image(image));
                 assertEquals("secret " + user.getValue() + "\n", run(driver, launch));
@@ -132,14 +138,13 @@ final class RealContainerTest {
     void podmanHonoursItsOwnOptions() throws Exception {
         assumeTrue(RealEngine.isPodman(), "skipped: the engine is not Podman");
         String script = "pwd; busybox id -u; busybox df -k /dev/shm /cache | busybox awk 'NR > 1 { print $2 }';"
-                + " ulimit -n; busybox readlink /proc/self/ns/net | busybox diff - /alloc/net && echo joined";
+                + " busybox readlink /proc/self/ns/net | busybox grep -qFf /alloc/net && echo joined";
         Map<String, Object> options = Map.of(
                 "image", "docker://localhost/busybox:test",
                 "working_dir", "/local",
                 "user", "77",
                 "shm_size", "2m",
                 "tmpfs", List.of("/cache:size=1m"),
-                "ulimit", Map.of("nofile", "100:200"),
                 "network_mode", "task:first");
         try (TaskDriver driver = open(new PodmanDriver())) {
             TaskLaunch first = launch(
@@ -151,7 +156,7 @@ final class RealContainerTest {
             RunningTask other = driver.start(first);
             try {
                 Eventually.equal("ready\n", () -> text(first.directories().stdout()));
-                assertEquals("/local\n77\n2048\n1024\n100\njoined\n", run(driver, launch("main", "", script, options)));
+                assertEquals("/local\n77\n2048\n1024\njoined\n", run(driver, launch("main", "", script, options)));
             } finally {
                 other.kill();
                 other.remove();

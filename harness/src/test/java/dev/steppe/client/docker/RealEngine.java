@@ -45,7 +45,12 @@ final class RealEngine {
         Object manifest =
                 List.of(Map.of("Config", configFile, "RepoTags", List.of(name), "Layers", List.of("layer.tar")));
         return tar(Map.of(
-                "layer.tar", layer, configFile, config, "manifest.json", EngineClient.JSON.writeValueAsBytes(manifest)));
+                "layer.tar",
+                layer,
+                configFile,
+                config,
+                "manifest.json",
+                EngineClient.JSON.writeValueAsBytes(manifest)));
     }
 
     private static byte[] bytes(String text) {
