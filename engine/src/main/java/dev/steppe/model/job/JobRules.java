@@ -45,6 +45,13 @@ public final class JobRules {
     /** The highest. */
     public static final int PRIORITY_MAX = 100;
 
+    // Checked for each job, also if its template is known.
+    private static final FieldPath ID = FieldPath.of("ID");
+    private static final FieldPath NAMESPACE = FieldPath.of("Namespace");
+    private static final FieldPath NAME = FieldPath.of("Name");
+    private static final FieldPath PRIORITY = FieldPath.of("Priority");
+    private static final FieldPath META = FieldPath.of("Meta");
+
     private final Job job;
     private final JobProblems problems;
     private final ConditionRules conditions;
@@ -111,28 +118,26 @@ public final class JobRules {
     public static boolean hasValidOwnFields(Job job, Bounds bounds) {
         JobRules rules = new JobRules(job, ImpossibleConditions.NONE, bounds);
         rules.identity();
-        rules.problems.texts(FieldPath.of("Meta"), job.meta());
+        rules.problems.texts(META, job.meta());
         rules.problems.opaque(job.opaque());
         rules.lineage();
         return rules.problems.problems().isEmpty() && rules.problems.textBytes() < TEXTS_MAX_BYTES / 2;
     }
 
     private void identity() {
-        problems.name(FieldPath.of("ID"), job.key().id(), NameKind.JOB);
-        problems.name(FieldPath.of("Namespace"), job.key().namespace(), NameKind.PLAIN);
+        problems.name(ID, job.key().id(), NameKind.JOB);
+        problems.name(NAMESPACE, job.key().namespace(), NameKind.PLAIN);
         if (job.name().isEmpty()) {
-            problems.add(FieldPath.of("Name"), "is empty; give it a name, or leave it out to use the ID");
+            problems.add(NAME, "is empty; give it a name, or leave it out to use the ID");
         }
         if (job.name().length() > NAME_MAX_CHARS) {
-            problems.add(
-                    FieldPath.of("Name"),
-                    "has " + job.name().length() + " characters; it may have at most " + NAME_MAX_CHARS);
+            problems.add(NAME, "has " + job.name().length() + " characters; it may have at most " + NAME_MAX_CHARS);
         }
         if (hasControlCharacter(job.name())) {
-            problems.add(FieldPath.of("Name"), "has a control character; remove it");
+            problems.add(NAME, "has a control character; remove it");
         }
-        problems.text(FieldPath.of("Name"), job.name());
-        problems.range(FieldPath.of("Priority"), job.priority(), PRIORITY_MIN, PRIORITY_MAX);
+        problems.text(NAME, job.name());
+        problems.range(PRIORITY, job.priority(), PRIORITY_MIN, PRIORITY_MAX);
     }
 
     private static boolean hasControlCharacter(String text) {
@@ -152,7 +157,7 @@ public final class JobRules {
         problems.name(FieldPath.of("NodePool"), job.nodePool(), NameKind.PLAIN);
         conditions.constraints(FieldPath.of("Constraints"), job.constraints());
         conditions.preferences(FieldPath.JOB, job.preferences());
-        problems.texts(FieldPath.of("Meta"), job.meta());
+        problems.texts(META, job.meta());
         if (job.multiregion() != null) {
             regions(job.multiregion());
         }

@@ -229,7 +229,8 @@ public final class ApiServer implements AutoCloseable {
                     match.parameters(),
                     query,
                     request.body(),
-                    route.inputs());
+                    route.inputs(),
+                    passed.options());
             boolean isOfTask = route.path().startsWith(TaskRoutes.PREFIX);
             if (!isOfTask
                     && !ApiRoutes.isOfAgent(route)

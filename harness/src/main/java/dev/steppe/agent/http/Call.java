@@ -1,12 +1,9 @@
 package dev.steppe.agent.http;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.model.job.JobKey;
 import java.io.IOException;
 import java.util.Map;
@@ -20,8 +17,16 @@ import java.util.TreeMap;
  * @param regions all regions that can be reached
  * @param path the values of the parameters in the path
  * @param inputs what the route has declared
+ * @param options see {@link InputCheck.Passed}
  */
-record Call(Region region, Regions regions, Map<String, String> path, Query query, Content body, Inputs inputs) {
+record Call(
+        Region region,
+        Regions regions,
+        Map<String, String> path,
+        Query query,
+        Content body,
+        Inputs inputs,
+        JsonNode options) {
     private static final int BAD_REQUEST = 400;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -52,27 +57,6 @@ record Call(Region region, Regions regions, Map<String, String> path, Query quer
             first++;
         }
         return first < bytes.length && bytes[first] == '{' ? parsed() : MissingNode.getInstance();
-    }
-
-    /** The flags and numbers beside the job of the body, read without building the rest, which may be large. */
-    JsonNode options() {
-        ObjectNode options = MAPPER.createObjectNode();
-        try (JsonParser parser = InputCheck.JSON.createParser(body.jobBody().envelope())) {
-            parser.nextToken();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                Field field = Field.find(inputs.fields(), parser.currentName());
-                JsonToken value = parser.nextToken();
-                if (field != null && value.isBoolean()) {
-                    options.put(field.name(), parser.getBooleanValue());
-                } else if (field != null && value == JsonToken.VALUE_NUMBER_INT) {
-                    options.put(field.name(), parser.getLongValue());
-                }
-                parser.skipChildren();
-            }
-        } catch (IOException malformed) {
-            throw new RequestRefused(BAD_REQUEST, "the body is no JSON");
-        }
-        return options;
     }
 
     /** The same as {@link #json}, but a refusal quotes nothing of the body. */

@@ -79,7 +79,8 @@ final class ExecRoute {
                 Map.of("id", query.text("allocID")),
                 query,
                 ofJob.body(),
-                ofJob.inputs());
+                ofJob.inputs(),
+                ofJob.options());
         String address = TaskRoutes.remoteAddress(call);
         if (!address.isEmpty()) {
             throw new ServedElsewhere(address);

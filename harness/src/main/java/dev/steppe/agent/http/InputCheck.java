@@ -4,6 +4,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.hcl.NearestName;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,6 +36,7 @@ final class InputCheck {
     private final Route route;
     private final Map<String, String> path;
     private final List<String> warnings = new ArrayList<>();
+    private final ObjectNode options = JsonNodeFactory.instance.objectNode();
     private Query query;
 
     /**
@@ -40,8 +44,9 @@ final class InputCheck {
      *
      * @param query with the region and the namespace that only the body named
      * @param warnings about fields without an effect
+     * @param options the declared flags and numbers at the top of the body, for routes that do not build all of it
      */
-    record Passed(Query query, List<String> warnings) {}
+    record Passed(Query query, List<String> warnings, JsonNode options) {}
 
     private InputCheck(Route route, Map<String, String> path, Query query) {
         this.route = route;
@@ -56,7 +61,7 @@ final class InputCheck {
         if (body.bytes().length > 0) {
             check.body(body);
         }
-        return new Passed(check.query, List.copyOf(check.warnings));
+        return new Passed(check.query, List.copyOf(check.warnings), check.options);
     }
 
     private void parameters() {
@@ -95,7 +100,12 @@ final class InputCheck {
                 continue;
             }
             if (field != null) {
-                value(parser, prefix + field.name(), field);
+                value(parser, prefix.isEmpty() ? field.name() : prefix + field.name(), field);
+                if (prefix.isEmpty() && field.type() == Field.Type.BOOLEAN) {
+                    options.put(field.name(), parser.getBooleanValue());
+                } else if (prefix.isEmpty() && field.type() == Field.Type.INTEGER) {
+                    options.put(field.name(), parser.getLongValue());
+                }
             } else if (!skipZero(parser)) {
                 List<String> names = declared.stream().map(Field::name).toList();
                 throw unsupported("the field ", prefix, name, names);

@@ -157,10 +157,9 @@ final class JobWrites {
             Region region,
             @Nullable JobSource source,
             int evalPriority,
-            JobVerdict verdict,
-            JsonNode options) {
+            JobVerdict verdict) {
         Submitted with(Job newJob, long newCheckIndex) {
-            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority, verdict, options);
+            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority, verdict);
         }
     }
 
@@ -193,16 +192,14 @@ final class JobWrites {
         JobVerdict verdict = JobVerdict.of(request, region);
         verdict.refuseErrors();
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
-        JsonNode options = call.options();
         return new Submitted(
                 stored == null ? job : StoredSpelling.of(job, stored.spec()),
                 request.checkIndex(),
                 request.checkIndexes(),
                 region,
                 request.source(),
-                evalPriority(options, job),
-                verdict,
-                options);
+                evalPriority(call.options(), job),
+                verdict);
     }
 
     /** A rollout creates the evaluations of a job of several regions, each when its region starts. */
@@ -237,7 +234,7 @@ final class JobWrites {
 
     private CompletionStage<Written> submit(Call call) {
         Submitted submitted = submitted(call);
-        JsonNode options = submitted.options();
+        JsonNode options = call.options();
         if (options.path("JobModifyIndex").asLong() != 0 && submitted.checkIndex() == Command.ANY_INDEX) {
             throw new RequestRefused(
                     BAD_REQUEST, "JobModifyIndex is checked only with EnforceIndex: set both, or neither");
@@ -408,7 +405,7 @@ final class JobWrites {
         Submitted submitted = submitted(call);
         Region region = submitted.region();
         RegionState state = region.feed().state();
-        JsonNode options = submitted.options();
+        JsonNode options = call.options();
         Job whole = preserved(submitted.job(), preservation(options), state);
         Job job = whole;
         region.checkUndeclared(view -> Admission.checkNamespace(view, whole));

@@ -27,6 +27,10 @@ final class LoopbackGuard {
     }
 
     private static boolean isLoopbackAddress(String host) {
-        return host.startsWith("127.") && host.chars().allMatch(one -> one == '.' || (one >= '0' && one <= '9'));
+        boolean isAddress = host.startsWith("127.");
+        for (int i = 0; isAddress && i < host.length(); i++) {
+            isAddress = host.charAt(i) == '.' || (host.charAt(i) >= '0' && host.charAt(i) <= '9');
+        }
+        return isAddress;
     }
 }

@@ -92,7 +92,7 @@ final class RouteTable {
         if (extra < 0 || (extra > 0 && (slashed < 0 || !hasPlainSlashes))) {
             return null;
         }
-        Map<String, String> parameters = new LinkedHashMap<>();
+        Map<String, String> parameters = Map.of();
         for (int i = 0; i < pattern.size(); i++) {
             String part = pattern.get(i);
             int at = slashed >= 0 && i > slashed ? i + extra : i;
@@ -101,6 +101,7 @@ final class RouteTable {
                 if (value.isEmpty()) {
                     return null;
                 }
+                parameters = parameters.isEmpty() ? new LinkedHashMap<>() : parameters;
                 parameters.put(part.substring(1, part.length() - 1), value);
             } else if (!part.equals(value)) {
                 return null;

@@ -145,21 +145,28 @@ final class VertxRequestReader {
      */
     static int valueCount(byte[] json) {
         int count = 0;
-        boolean isInString = false;
-        boolean isEscaped = false;
         boolean areStringsKnown = true;
-        for (byte next : json) {
-            areStringsKnown &= next != 0 && (isInString || (next != '/' && next != '#'));
-            if (isInString && areStringsKnown) {
-                isInString = isEscaped || next != '"';
-                isEscaped = !isEscaped && next == '\\';
+        for (int at = 0; at < json.length; at++) {
+            byte next = json[at];
+            if (next == '"' && areStringsKnown) {
+                at = endOfString(json, at);
+                areStringsKnown = at == json.length || json[at] != 0;
             } else if (next == ',' || next == ':' || next == '[' || next == '{') {
                 count++;
-            } else {
-                isInString = next == '"';
+            } else if (next == 0 || next == '/' || next == '#') {
+                areStringsKnown = false;
             }
         }
         return count;
+    }
+
+    /** The offset of the closing quote, of a zero byte before it, or the length. */
+    private static int endOfString(byte[] json, int openingQuote) {
+        int at = openingQuote + 1;
+        while (at < json.length && json[at] != '"' && json[at] != 0) {
+            at += json[at] == '\\' && at + 1 < json.length && json[at + 1] != 0 ? 2 : 1;
+        }
+        return at;
     }
 
     private Request described(Content content) {

@@ -266,14 +266,17 @@ public final class JobDocumentReader {
     }
 
     private static int objectCount(Json value) {
+        int count = 0;
         if (value instanceof Json.Obj object) {
-            return 1
-                    + object.members().values().stream()
-                            .mapToInt(JobDocumentReader::objectCount)
-                            .sum();
+            count++;
+            for (Json member : object.members().values()) {
+                count += objectCount(member);
+            }
+        } else if (value instanceof Json.Arr list) {
+            for (Json item : list.items()) {
+                count += objectCount(item);
+            }
         }
-        return value instanceof Json.Arr list
-                ? list.items().stream().mapToInt(JobDocumentReader::objectCount).sum()
-                : 0;
+        return count;
     }
 }

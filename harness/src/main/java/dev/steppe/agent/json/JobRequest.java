@@ -54,7 +54,7 @@ public record JobRequest(
         return of(outer, jobOf(outer, namespaceOf(outer, namespace)));
     }
 
-    static Json.Obj parse(byte[] body) throws Malformed {
+    private static Json.Obj parse(byte[] body) throws Malformed {
         try {
             if (JsonText.parse(body, BODY_MAX_BYTES) instanceof Json.Obj outer) {
                 return outer;

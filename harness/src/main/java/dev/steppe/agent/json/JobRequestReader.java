@@ -25,27 +25,37 @@ public final class JobRequestReader {
 
     /** Reads a body; a {@code namespace} that is not empty replaces that of the job. */
     public JobRequest read(JobBody body, String namespace) throws Malformed {
-        Json.Obj envelope = body.hasTemplate() ? envelopeOf(body) : null;
+        JobRequest accepted = body.hasTemplate() ? accepted(body, namespace) : null;
+        return accepted == null ? JobRequest.read(body.whole(), namespace) : accepted;
+    }
+
+    /** Null if the body is no JSON, or its job is refused. */
+    private @Nullable JobRequest accepted(JobBody body, String namespace) throws Malformed {
+        Json.Obj envelope = parsed(body.envelope());
         if (envelope == null || !(envelope.member("Job") instanceof Json.Obj ownFields)) {
-            return JobRequest.read(body.whole(), namespace);
+            return null;
         }
         String wanted = JobRequest.namespaceOf(envelope, namespace);
         int place = (body.templateHash() + 2 * wanted.hashCode()) & (TEMPLATES_MAX - 2);
         Template template = find(place, body, wanted);
         JobRequest.JobPart part = template == null ? null : instance(template.part(), ownFields);
         if (part == null) {
-            part = JobRequest.jobOf(JobRequest.parse(body.whole()), wanted);
-            if (template == null && part.reading() instanceof JobReading.Accepted) {
+            Json.Obj whole = parsed(body.whole());
+            part = whole == null ? null : JobRequest.jobOf(whole, wanted);
+            if (part == null || part.reading() instanceof JobReading.Refused) {
+                return null;
+            }
+            if (template == null) {
                 templates.set(place + 1, templates.getAndSet(place, new Template(body.template(), wanted, part)));
             }
         }
         return JobRequest.of(envelope, part);
     }
 
-    private static Json.@Nullable Obj envelopeOf(JobBody body) {
+    private static Json.@Nullable Obj parsed(byte[] document) {
         try {
-            return JobRequest.parse(body.envelope());
-        } catch (Malformed elsewhereInTheWhole) {
+            return (Json.Obj) JsonText.parseWithoutPlaces(document, JobRequest.BODY_MAX_BYTES);
+        } catch (JsonText.Refused withoutItsPlace) {
             return null;
         }
     }

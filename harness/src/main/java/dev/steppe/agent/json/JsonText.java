@@ -38,7 +38,15 @@ final class JsonText {
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();
 
-    private JsonText() {}
+    private static final Json UNPLACED_NULL = new Json.Null(Place.START);
+
+    private final JsonParser parser;
+    private final boolean hasPlaces;
+
+    private JsonText(JsonParser parser, boolean hasPlaces) {
+        this.parser = parser;
+        this.hasPlaces = hasPlaces;
+    }
 
     /** Thrown when bytes are not a valid document. */
     static final class Refused extends Exception {
@@ -64,6 +72,15 @@ final class JsonText {
 
     /** Parses a document of at most {@code maxBytes}. */
     static Json parse(byte[] document, int maxBytes) throws Refused {
+        return read(document, maxBytes, true);
+    }
+
+    /** The same with half the garbage, for callers that report no positions: every value is at the start. */
+    static Json parseWithoutPlaces(byte[] document, int maxBytes) throws Refused {
+        return read(document, maxBytes, false);
+    }
+
+    private static Json read(byte[] document, int maxBytes, boolean hasPlaces) throws Refused {
         if (document.length > maxBytes) {
             throw new Refused(Place.START, "has " + document.length + " bytes; it may have at most " + maxBytes);
         }
@@ -72,9 +89,10 @@ final class JsonText {
             if (parser.nextToken() == null) {
                 throw new Refused(Place.START, "is empty; it must be a JSON object");
             }
-            Json value = value(parser, 1);
+            JsonText reader = new JsonText(parser, hasPlaces);
+            Json value = reader.value(1);
             if (parser.nextToken() != null) {
-                throw new Refused(place(parser), "goes on after its end; remove what follows the last brace");
+                throw new Refused(reader.place(), "goes on after its end; remove what follows the last brace");
             }
             return value;
         } catch (JsonProcessingException e) {
@@ -136,46 +154,51 @@ final class JsonText {
         }
     }
 
-    private static Json value(JsonParser parser, int depth) throws IOException, Refused {
-        Place place = place(parser);
+    private Json value(int depth) throws IOException, Refused {
+        Place place = place();
         JsonToken token = parser.currentToken();
         if (depth > DEPTH_MAX && token.isStructStart()) {
             throw new Refused(place, "is nested deeper than " + DEPTH_MAX + " levels; flatten it");
         }
         return switch (token) {
-            case START_OBJECT -> object(parser, depth, place);
-            case START_ARRAY -> list(parser, depth, place);
+            case START_OBJECT -> object(depth, place);
+            case START_ARRAY -> list(depth, place);
             case VALUE_STRING -> new Json.Text(wellFormed(parser.getText(), place), place);
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Json.Num(parser.getText(), place);
             case VALUE_TRUE -> new Json.Bool(true, place);
             case VALUE_FALSE -> new Json.Bool(false, place);
-            case VALUE_NULL -> new Json.Null(place);
+            case VALUE_NULL -> hasPlaces ? new Json.Null(place) : UNPLACED_NULL;
             default -> throw new Refused(place, "is not JSON: " + token + " where a value must be");
         };
     }
 
-    private static Json object(JsonParser parser, int depth, Place place) throws IOException, Refused {
+    private Json object(int depth, Place place) throws IOException, Refused {
         Map<String, Json> members = new LinkedHashMap<>();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            Place nameAt = place(parser);
+            Place nameAt = place();
             String name = wellFormed(parser.currentName(), nameAt);
             parser.nextToken();
-            if (members.put(name, value(parser, depth + 1)) != null) {
+            if (members.put(name, value(depth + 1)) != null) {
                 throw new Refused(nameAt, "has the member \"" + printable(name) + "\" twice; remove one");
             }
         }
         return new Json.Obj(members, place);
     }
 
-    private static Json list(JsonParser parser, int depth, Place place) throws IOException, Refused {
+    private Json list(int depth, Place place) throws IOException, Refused {
         List<Json> items = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            items.add(value(parser, depth + 1));
+            items.add(value(depth + 1));
         }
         return new Json.Arr(items, place);
     }
 
     private static String decoded(byte[] document) throws Refused {
+        // Lenient decoding is quick, and replaces malformed bytes and UTF-16's byte order marks by U+FFFD.
+        String lenient = new String(document, StandardCharsets.UTF_8);
+        if (lenient.indexOf('\ufffd') < 0 && !lenient.startsWith("\ufeff")) {
+            return lenient;
+        }
         ByteOrderMark mark = ByteOrderMark.of(document, document.length);
         ByteBuffer bytes = ByteBuffer.wrap(document).position(mark == null ? 0 : mark.length());
         Charset charset = mark == null ? StandardCharsets.UTF_8 : mark.charset();
@@ -209,7 +232,10 @@ final class JsonText {
         return text;
     }
 
-    private static Place place(JsonParser parser) {
+    private Place place() {
+        if (!hasPlaces) {
+            return Place.START;
+        }
         JsonLocation at = parser.currentTokenLocation();
         return new Place(at.getLineNr(), at.getColumnNr());
     }

@@ -46,7 +46,7 @@ final class KeptFields {
             return new TreeMap<>();
         }
         try {
-            if (JsonText.parse(kept.bytes()) instanceof Json.Obj object) {
+            if (JsonText.parseWithoutPlaces(kept.bytes(), JsonText.JOB_MAX_BYTES) instanceof Json.Obj object) {
                 return new TreeMap<>(object.members());
             }
         } catch (JsonText.Refused e) {

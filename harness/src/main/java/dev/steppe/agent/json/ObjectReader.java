@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,7 @@ final class ObjectReader {
     private final Json.Obj object;
     private final String path;
     private final Problems problems;
-    private final TreeSet<String> taken = new TreeSet<>();
+    private final List<String> taken = new ArrayList<>(); // few: the names that the code knows
     private final TreeMap<String, ObjectReader> parts = new TreeMap<>();
     private final List<ObjectReader> items = new ArrayList<>();
 
@@ -321,7 +320,7 @@ final class ObjectReader {
     SortedMap<String, Json> rest() {
         TreeMap<String, Json> rest = new TreeMap<>();
         object.members().forEach((name, value) -> {
-            if (!taken.contains(name) && !(value instanceof Json.Null)) {
+            if (!(value instanceof Json.Null) && !taken.contains(name)) {
                 taken.stream()
                         .filter(name::equalsIgnoreCase)
                         .findFirst()
@@ -354,9 +353,11 @@ final class ObjectReader {
     @Nullable
     Json take(String name) {
         String written = object.written(name);
-        taken.add(name);
-        if (!written.equals(name)) {
-            taken.add(written);
+        if (object.members().containsKey(written) && !taken.contains(name)) {
+            taken.add(name);
+            if (!written.equals(name)) {
+                taken.add(written);
+            }
         }
         Json value = object.members().get(written);
         return value instanceof Json.Null ? null : value;
