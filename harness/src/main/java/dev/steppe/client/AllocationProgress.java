@@ -32,6 +32,7 @@ record AllocationProgress(
      * @param isPaused whether the latest run has ended and the next one was not begun
      * @param templates those with which the latest run began, or of whose change it has learnt since
      * @param restartsMs the restarts that still count, by {@link ClientParts#steadyMs}
+     * @param intervalStartMs since when they count; 0 in records of earlier releases
      */
     record TaskProgress(
             TaskState state,
@@ -40,7 +41,8 @@ record AllocationProgress(
             boolean isPrepared,
             boolean isPaused,
             List<WrittenTemplate> templates,
-            List<Long> restartsMs) {}
+            List<Long> restartsMs,
+            long intervalStartMs) {}
 
     /**
      * A template that was written.

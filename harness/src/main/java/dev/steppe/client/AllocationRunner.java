@@ -38,6 +38,7 @@ final class AllocationRunner {
     private HealthTracker health;
     private EventLoop.@Nullable Timer healthTimer;
     private EventLoop.@Nullable Timer durationTimer;
+    private boolean isRestored;
     private boolean isChecked;
     private boolean isStarted;
     private boolean isStopping;
@@ -75,7 +76,13 @@ final class AllocationRunner {
                     && (progress.runCount() > 0 || progress.state().phase() == TaskState.Phase.DEAD);
             tasks.put(task.name(), runner(task, progress));
         }
+        tasks.values().forEach(task -> task.groupDelayChanged(settings.shutdownDelayMs()));
         checks = newChecks();
+    }
+
+    /** An earlier client had it, whose latest progress a power cut may have lost. */
+    void restored() {
+        isRestored = true;
     }
 
     private ServiceChecks newChecks() {
@@ -139,6 +146,7 @@ final class AllocationRunner {
                 TaskRunner runner = tasks.get(task.name());
                 if (runner != null) {
                     runner.update(task, settingsOf(task));
+                    runner.groupDelayChanged(settings.shutdownDelayMs());
                 }
             });
         }
@@ -363,7 +371,7 @@ final class AllocationRunner {
             }
         }
         // Only an allocation of which nothing was even set up leaves nothing to clean up.
-        boolean hasBegun = any(TaskRunner::hasBegun);
+        boolean hasBegun = isRestored || any(TaskRunner::hasBegun);
         tasks.values().stream()
                 .filter(task -> task.life().phase() == Phase.POSTSTOP)
                 .forEach(hasBegun ? TaskRunner::start : TaskRunner::stop);
@@ -381,6 +389,8 @@ final class AllocationRunner {
                         "Task's sibling \"" + failed.get().name() + "\" failed");
             } else if (isLeaderDead()) {
                 task.record("Leader Task Dead", "Leader Task in Group dead");
+            } else {
+                task.record("Main Tasks Dead", "Main tasks in the group died");
             }
         }
         task.stop();

@@ -72,6 +72,7 @@ final class AllocationTable {
                 parts.loop().execute(() -> reportDamaged(stored.name()));
             } else {
                 AllocationRunner runner = runner(assignment, stored.progress());
+                runner.restored();
                 runners.put(assignment.id(), runner);
                 parts.loop().execute(() -> store(runner));
             }

@@ -5,15 +5,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides whether a task that ended is started again. Counts by {@link ClientParts#steadyMs}, so that a restart of the
- * client forgives nothing. Owned by the client's thread.
+ * Decides whether a task that ended is started again. Attempts are counted in an interval: the first one begins when
+ * the task arrives, the next one with the first failure after it. Counts by {@link ClientParts#steadyMs}, so that a
+ * restart of the client forgives nothing. Owned by the client's thread.
  */
 final class RestartPolicy {
     private final List<Long> restartsMs;
+    private long intervalStartMs;
 
-    /** @param restartsMs when the task was restarted before */
-    RestartPolicy(List<Long> restartsMs) {
+    /**
+     * @param restartsMs the restarts within the interval
+     * @param intervalStartMs 0 if it is not known
+     */
+    RestartPolicy(List<Long> restartsMs, long intervalStartMs, long nowMs) {
         this.restartsMs = new ArrayList<>(restartsMs);
+        long assumedMs = restartsMs.isEmpty() ? nowMs : restartsMs.get(0);
+        // The machine's time may have been set back between two clients.
+        this.intervalStartMs = Math.min(intervalStartMs == 0 ? assumedMs : intervalStartMs, nowMs);
     }
 
     /**
@@ -29,6 +37,10 @@ final class RestartPolicy {
         return List.copyOf(restartsMs);
     }
 
+    long intervalStartMs() {
+        return intervalStartMs;
+    }
+
     /** What is left at {@code nowMs} of the delay that was decided at {@code decidedMs}, maybe by an earlier client. */
     long leftMs(Restart settings, long decidedMs, long nowMs) {
         // In the mode delay, the restart was counted for the time at which it is allowed.
@@ -41,8 +53,10 @@ final class RestartPolicy {
 
     /** What happens to a task that ended at {@code nowMs}; a restart is counted at once. */
     Decision decide(Restart settings, long nowMs) {
-        restartsMs.replaceAll(whenMs -> Math.min(whenMs, nowMs));
-        restartsMs.removeIf(whenMs -> whenMs <= nowMs - settings.intervalMs());
+        if (nowMs - intervalStartMs >= settings.intervalMs()) {
+            intervalStartMs = nowMs;
+            restartsMs.clear();
+        }
         if (restartsMs.size() < settings.attempts()) {
             restartsMs.add(nowMs);
             return new Decision(settings.delayMs(), "");
@@ -52,9 +66,8 @@ final class RestartPolicy {
             return new Decision(
                     -1, "Restarts within " + settings.intervalMs() / 1_000 + "s are used up: " + settings.attempts());
         }
-        long freeAtMs = restartsMs.get(0) + settings.intervalMs();
-        restartsMs.remove(0);
-        restartsMs.add(freeAtMs);
-        return new Decision(Math.max(settings.delayMs(), freeAtMs - nowMs), "");
+        long intervalEndMs = intervalStartMs + settings.intervalMs();
+        restartsMs.add(intervalEndMs);
+        return new Decision(Math.max(settings.delayMs(), intervalEndMs - nowMs), "");
     }
 }

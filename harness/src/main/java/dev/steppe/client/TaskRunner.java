@@ -106,9 +106,9 @@ final class TaskRunner {
         this.changed = changed;
         TaskProgress start = earlier != null
                 ? earlier
-                : new TaskProgress(TaskHistory.received(parts.epochMs()), 0, "", false, false, List.of(), List.of());
+                : new TaskProgress(TaskHistory.received(parts.epochMs()), 0, "", false, false, List.of(), List.of(), 0);
         history = new TaskHistory(parts, start.state());
-        restarts = new RestartPolicy(start.restartsMs());
+        restarts = new RestartPolicy(start.restartsMs(), start.intervalStartMs(), parts.steadyMs());
         runs = new TaskRuns(parts, allocation.id(), task);
         stopper = new TaskStopper(parts, this, runs);
         runCount = start.runCount();
@@ -130,7 +130,8 @@ final class TaskRunner {
                 isPrepared,
                 step == Step.PAUSED || wasPaused,
                 templates.known(),
-                restarts.restartsMs());
+                restarts.restartsMs(),
+                restarts.intervalStartMs());
     }
 
     String name() {
@@ -185,6 +186,11 @@ final class TaskRunner {
     /** The task, if it runs. */
     Optional<RunningTask> running() {
         return step == Step.RUNNING ? Optional.ofNullable(running) : Optional.empty();
+    }
+
+    /** The {@code shutdown_delay} of its group precedes a restart. Before a stop, the allocation waits for it. */
+    void groupDelayChanged(long delayMs) {
+        stopper.groupDelayChanged(delayMs);
     }
 
     /** Takes policies that can change while the task runs. */
@@ -332,8 +338,8 @@ final class TaskRunner {
      * driver is out of reach, the task may be running, so nothing else is started.
      */
     private void resume() {
-        if (handle.isEmpty() && isStopping) {
-            die(false);
+        if (handle.isEmpty() && isStopping && inheritedRun < runCount) {
+            die(false); // No driver knows the run.
             return;
         } else if (handle.isEmpty()) {
             run();

@@ -18,6 +18,7 @@ final class TaskStopper {
     private @Nullable RunningTask stopped;
 
     private EventLoop.@Nullable Timer timer;
+    private long groupDelayMs;
     private boolean isDelayed;
     private boolean skipsDelay;
 
@@ -27,9 +28,13 @@ final class TaskStopper {
         this.runs = runs;
     }
 
+    void groupDelayChanged(long delayMs) {
+        groupDelayMs = delayMs;
+    }
+
     /** Sends the signal after the shutdown delay. Does nothing if the run is being stopped already. */
     void afterDelay(RunningTask run) {
-        long delayMs = task.settings().shutdownDelayMs();
+        long delayMs = task.settings().shutdownDelayMs() + (task.isEnding() ? 0 : groupDelayMs);
         if (stopped != null) {
             return;
         } else if (skipsDelay || delayMs == 0) {
@@ -39,7 +44,8 @@ final class TaskStopper {
         stopped = run;
         isDelayed = true;
         schedule(delayMs, () -> now(run));
-        task.changed();
+        task.record(
+                "Waiting for shutdown delay", "Waiting " + (delayMs + 999) / 1_000 + "s before the task is stopped");
     }
 
     /** Ends the delay, or omits it if it has not begun. */

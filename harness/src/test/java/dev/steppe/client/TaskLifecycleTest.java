@@ -15,6 +15,8 @@ import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.waiting.Eventually;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** When tasks start, start again and end. */
 final class TaskLifecycleTest {
     private static final String FOREVER = "while :; do sleep 0.05; done";
+    private static final String CLEANER = script("last", "echo cleaned", ", 'Lifecycle': {'Hook': 'poststop'}");
 
     @TempDir
     private Path directory;
@@ -167,14 +170,43 @@ final class TaskLifecycleTest {
         String failing = ", 'Lifecycle': {'Hook': 'prestart'}, 'RestartPolicy': {'Attempts': 0, 'Mode': 'fail'}";
         try (ClientFixture fixture = new ClientFixture(directory)) {
             AllocationId id = fixture.run(
-                    job(
-                            "batch",
-                            script("before", "exit 1", failing),
-                            script("main", "echo run", ""),
-                            script("last", "echo cleaned", ", 'Lifecycle': {'Hook': 'poststop'}")),
+                    job("batch", script("before", "exit 1", failing), script("main", "echo run", ""), CLEANER),
                     "web",
                     Held.NONE);
             fixture.await(id, ClientStatus.FAILED);
+            assertEquals("", fixture.output(id, "main"));
+            assertEquals("cleaned\n", fixture.output(id, "last"));
+        }
+    }
+
+    @Test
+    void poststopTasksRunAfterAKillAndARestartOfTheClient() throws Exception {
+        String deaf = "trap 'echo never' TERM; echo ready; " + FOREVER;
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job("service", script("main", deaf, ""), CLEANER), "web", Held.NONE);
+            fixture.awaitOutput(id, "main", "ready\n");
+            fixture.client().stop(id, "");
+            fixture.awaitOutput(id, "main", "ready\nnever\n");
+            fixture.restart(() -> {});
+            AllocationUpdate ended = fixture.advanceUntil(
+                    5_000,
+                    () -> fixture.await(id, update -> true),
+                    update -> update.status().isTerminal());
+            assertEquals("Exit Code: 137, Signal: 9", message(ended, "main", "Terminated"));
+            assertEquals("cleaned\n", fixture.output(id, "last"));
+        }
+    }
+
+    @Test
+    void poststopTasksRunAfterAStopDuringADownload() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ClientFixture fixture = new ClientFixture(directory)) {
+            String artifact = ", 'Artifacts': [{'GetterSource': 'http://127.0.0.1:" + silent.getLocalPort() + "/a'}]";
+            AllocationId id =
+                    fixture.run(job("service", script("main", "echo run", artifact), CLEANER), "web", Held.NONE);
+            fixture.await(id, update -> events(update, "main").contains("Downloading Artifacts"));
+            fixture.client().stop(id, "");
+            fixture.await(id, ClientStatus.COMPLETE);
             assertEquals("", fixture.output(id, "main"));
             assertEquals("cleaned\n", fixture.output(id, "last"));
         }
@@ -192,8 +224,30 @@ final class TaskLifecycleTest {
             fixture.client().restart(id, "").toCompletableFuture().get();
             AllocationUpdate delayed =
                     fixture.await(id, update -> events(update, "main").contains("Restart Signaled"));
-            assertEquals(List.of("Received", "Task Setup", "Started", "Restart Signaled"), events(delayed, "main"));
+            assertEquals(
+                    List.of("Received", "Task Setup", "Started", "Restart Signaled", "Waiting for shutdown delay"),
+                    events(delayed, "main"));
             fixture.advanceMs(8_000);
+            fixture.awaitOutput(id, "main", "run\nrun\n");
+        }
+    }
+
+    @Test
+    void theShutdownDelayOfTheGroupPrecedesARestartToo() throws Exception {
+        String group = """
+                {"ID": "shop", "TaskGroups": [{"Name": "web", "ShutdownDelay": "5s", "Tasks": [{%s}]}]}""";
+        String main = script("main", "echo run; " + FOREVER, ", 'ShutdownDelay': '2s'");
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job(group.formatted(main)), "web", Held.NONE);
+            fixture.await(id, ClientStatus.RUNNING);
+            fixture.awaitOutput(id, "main", "run\n");
+            fixture.client().restartAll(id).toCompletableFuture().get();
+            AllocationUpdate delayed =
+                    fixture.await(id, update -> events(update, "main").contains("Waiting for shutdown delay"));
+            assertEquals(
+                    "Waiting 7s before the task is stopped", message(delayed, "main", "Waiting for shutdown delay"));
+            assertFalse(events(delayed, "main").contains("Killing"));
+            fixture.advanceMs(7_000);
             fixture.awaitOutput(id, "main", "run\nrun\n");
         }
     }

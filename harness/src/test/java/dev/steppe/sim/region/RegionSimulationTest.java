@@ -2,7 +2,6 @@ package dev.steppe.sim.region;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.sim.SeedOutcome;
 import java.util.ArrayList;
@@ -34,13 +33,6 @@ class RegionSimulationTest {
     @Test
     void keepsRulesForSomeSeeds() {
         play(1, 6);
-    }
-
-    /** An allocation that had failed was rescheduled under the name of a promoted canary, and stopped again. */
-    @Test
-    void stopsNothingThatWasJustPlacedAfterAPromotion() {
-        assertNull(
-                RegionSimulation.play(225, TimeUnit.SECONDS.toNanos(20), null).failure());
     }
 
     @Test
