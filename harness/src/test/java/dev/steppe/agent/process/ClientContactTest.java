@@ -121,7 +121,7 @@ final class ClientContactTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void afterAGapTheAllocationRunsAgainAndItsNodeIsReady() throws Exception {
         try (Machine machine = new Machine("original")) {
             submit("\"LostAfter\": \"10m\", \"Replace\": false", 600);
