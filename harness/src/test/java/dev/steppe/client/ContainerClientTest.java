@@ -106,7 +106,8 @@ final class ContainerClientTest {
                     "Services": [{
                       "Name": "shop",
                       "PortLabel": "http",
-                      "Checks": [{ "Type": "http", "Path": "/page", "Interval": "1s" }]
+                      "Checks": [{ "Type": "http", "Path": "/page", "Interval": "1s" },
+                                 { "Type": "tcp", "AddressMode": "driver", "Interval": "1s" }]
                     }],
                     "Tasks": [{
                       "Name": "main",
@@ -132,7 +133,10 @@ final class ContainerClientTest {
             AllocationUpdate update = fixture.advanceUntil(
                     1_000,
                     () -> fixture.await(id, ClientStatus.RUNNING),
-                    found -> found.checks().get(0).passes());
+                    found -> found.checks().stream().allMatch(CheckResult::passes));
+            assertTrue(
+                    update.checks().get(1).output().endsWith(":8080"),
+                    update.checks().toString());
             assertEquals(0, update.tasks().get("main").restarts());
             assertEquals(
                     "HTTP GET http://127.0.0.1:" + free + "/page: 200",

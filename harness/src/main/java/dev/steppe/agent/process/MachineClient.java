@@ -92,6 +92,11 @@ public final class MachineClient implements ClientListener, NodeClient, AutoClos
     }
 
     @Override
+    public CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id, String path) {
+        return session.variables(id, path);
+    }
+
+    @Override
     public void watchVariables(Set<AllocationId> allocations) {
         session.watchVariables(allocations);
     }

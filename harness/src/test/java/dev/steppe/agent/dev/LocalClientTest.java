@@ -24,7 +24,7 @@ final class LocalClientTest {
               {"Name": "main", "Driver": "raw_exec", "Resources": {"CPU": 20, "MemoryMB": 16},
                "Config": {"command": "sh", "args": ["-c", "echo $$ as $NOMAD_ALLOC_ID $WORD; exec sleep 600"]},
                "Templates": [{"DestPath": "secrets/env", "Envvars": true, "Splay": 0,
-                "EmbeddedTmpl": "WORD={{ with nomadVar `nomad/jobs/hello` }}{{ .word }}{{ end }}"}]}]}]}}
+                "EmbeddedTmpl": "WORD={{ with nomadVar `shared/words` }}{{ .word }}{{ end }}"}]}]}]}}
             """;
 
     @TempDir
@@ -37,7 +37,7 @@ final class LocalClientTest {
         long pid;
         try (DevAgent agent = DevAgent.start(options, ServerWorld.real().with(halts))) {
             ApiClient client = new ApiClient(agent.addresses().get("east"));
-            client.write("/v1/var/nomad/jobs/hello", "{\"Items\": {\"word\": \"variable\"}}");
+            client.write("/v1/var/shared/words", "{\"Items\": {\"word\": \"variable\"}}");
             client.write("/v1/jobs", JOB);
             String id = client.await(
                             "/v1/job/hello/allocations",
@@ -48,7 +48,7 @@ final class LocalClientTest {
             assertEquals("running", task.path("State").asText());
             assertEquals("Received", task.at("/Events/0/Type").asText());
             assertTrue(awaitOutput(client, id, " variable\n").contains(" as " + id));
-            client.write("/v1/var/nomad/jobs/hello", "{\"Items\": {\"word\": \"changed\"}}");
+            client.write("/v1/var/shared/words", "{\"Items\": {\"word\": \"changed\"}}");
             String output = awaitOutput(client, id, " changed\n");
             String last = output.substring(output.indexOf('\n') + 1);
             pid = Long.parseLong(last.substring(0, last.indexOf(' ')));
