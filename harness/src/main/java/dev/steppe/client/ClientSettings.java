@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.client.artifact.ArtifactLimits;
+import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.fingerprint.MachineConfig;
 import java.util.Set;
 
@@ -11,6 +12,7 @@ import java.util.Set;
  * @param disabledDrivers drivers that the node does not offer
  * @param isRemoteExecDisabled whether {@code alloc exec} and job actions are refused
  * @param killTimeoutMaxMs the limit of each task's {@code kill_timeout}
+ * @param view what isolated tasks see of the machine; the client's directory is hidden in any case
  */
 public record ClientSettings(
         MachineConfig machine,
@@ -18,7 +20,8 @@ public record ClientSettings(
         boolean isRemoteExecDisabled,
         long killTimeoutMaxMs,
         DiskConfig disk,
-        ArtifactLimits artifacts) {
+        ArtifactLimits artifacts,
+        MachineView view) {
     /** Those of an empty block. */
     public static final ClientSettings DEFAULT = builder().build();
 
@@ -40,6 +43,7 @@ public record ClientSettings(
         private long killTimeoutMaxMs = Long.MAX_VALUE;
         private DiskConfig disk = DiskConfig.DEFAULT;
         private ArtifactLimits artifacts = ArtifactLimits.DEFAULT;
+        private MachineView view = MachineView.WHOLE;
 
         private Builder() {}
 
@@ -73,9 +77,14 @@ public record ClientSettings(
             return this;
         }
 
+        public Builder view(MachineView value) {
+            view = value;
+            return this;
+        }
+
         public ClientSettings build() {
             return new ClientSettings(
-                    machine, disabledDrivers, isRemoteExecDisabled, killTimeoutMaxMs, disk, artifacts);
+                    machine, disabledDrivers, isRemoteExecDisabled, killTimeoutMaxMs, disk, artifacts, view);
         }
     }
 }

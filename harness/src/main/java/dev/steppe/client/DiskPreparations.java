@@ -74,8 +74,9 @@ final class DiskPreparations {
         return new Preparation(done, handover);
     }
 
-    /** An allocation has ended: it needs no disk any more, and may be the predecessor of another one. */
+    /** An allocation has ended: it needs no disk and no secrets any more, and may be the predecessor of another one. */
     void onEnded(AllocationRunner ended) {
+        parts.offloadToHost(directories.of(ended.allocation().id())::discardSecrets);
         Preparation own = open.remove(ended.allocation().id());
         if (own != null && own.handover != null) {
             own.handover.cancel();

@@ -4,6 +4,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.DriverStatus;
+import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskDriver;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -38,12 +40,13 @@ final class DriverSet implements AutoCloseable {
     /** Opens all drivers, each with its own directory. One that fails is left out, and logged. */
     static DriverSet open(ClientConfig config) throws OperatingFault {
         DriverSet set = new DriverSet(config.settings().disabledDrivers());
+        MachineView view = config.settings().view().hiding(List.of(config.directory()));
         for (TaskDriver driver : ServiceLoader.load(TaskDriver.class, DriverSet.class.getClassLoader())) {
             try {
                 Path directory = Files.createDirectories(
                         config.directory().resolve("drivers").resolve(driver.name()));
                 Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-                driver.open(new DriverContext(directory, config.drivers().getOrDefault(driver.name(), Map.of())));
+                driver.open(new DriverContext(directory, config.drivers().getOrDefault(driver.name(), Map.of()), view));
                 set.drivers.put(driver.name(), driver);
             } catch (DriverFault e) {
                 LOG.log(Level.WARNING, "the driver " + driver.name() + " is not available", e);

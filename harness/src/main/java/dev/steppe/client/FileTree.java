@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.client.files.ConfinedDirectory;
+import dev.steppe.client.files.SecretsDirectory;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ final class FileTree {
     static void delete(Path root) {
         try {
             if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+                SecretsDirectory.unmountAll(root);
                 ConfinedDirectory.of(root, path -> true).delete();
             }
         } catch (IOException e) {

@@ -2,7 +2,9 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.TaskLaunch.Directories;
 import dev.steppe.client.files.Owner;
+import dev.steppe.client.files.SecretsDirectory;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
  * rights.
  */
 record TaskDirectories(Path root) {
+    private static final System.Logger LOG = System.getLogger(TaskDirectories.class.getName());
     private static final String SHARED = "rwxrwxrwx";
     private static final String READABLE = "rwxr-xr-x";
     private static final String PRIVATE = "rwx------";
@@ -39,6 +42,32 @@ record TaskDirectories(Path root) {
     /** The file that a task's output is appended to. */
     Path log(String task, boolean isError) {
         return logs().resolve(TaskFileNames.directory(task) + (isError ? ".stderr.0" : ".stdout.0"));
+    }
+
+    SecretsDirectory secrets(String task) {
+        return new SecretsDirectory(of(task).task());
+    }
+
+    /** Decides that a task's secrets are kept in memory, unless it has its directories already. */
+    void reserveSecrets(String task) throws IOException {
+        if (!Files.exists(of(task).task())) {
+            make(root, READABLE);
+            secrets(task).reserve();
+        }
+    }
+
+    /** Frees the memory that holds the secrets of all tasks. A failure is logged. */
+    void discardSecrets() {
+        try {
+            SecretsDirectory.unmountAll(root);
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "the secrets in " + root + " cannot be discarded: " + e);
+        }
+    }
+
+    /** Whether a client that did not isolate tasks has created the task's directories. */
+    boolean isWithoutOwnRoot(String task) {
+        return Files.exists(of(task).task()) && !secrets(task).isReserved();
     }
 
     /** Creates what is missing. */

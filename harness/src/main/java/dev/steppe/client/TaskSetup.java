@@ -15,6 +15,7 @@ import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
 import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.Owner;
+import dev.steppe.client.files.SecretsDirectory;
 import dev.steppe.client.files.TaskFiles;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.need.VolumeAsk;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** Brings a task to the point where its driver can start it. Owned by one worker. */
 final class TaskSetup {
     private static final long MIB = 1 << 20;
+    private static final int SECRETS_DEFAULT_MB = 16;
     private static final int CORE_MHZ = 1_000; // as the engine counts cores of unknown speed
     private static final int FILE_MODE = 0644;
     private static final String SHARED = "alloc/";
@@ -64,7 +66,7 @@ final class TaskSetup {
             rule.check().run();
         }
         payload();
-        driver.check(launch("check", Map.of()));
+        driver.check(describe("check", Map.of()));
     }
 
     /** What the job was dispatched with, if this task wants it; else empty. */
@@ -86,13 +88,17 @@ final class TaskSetup {
 
     /** Creates the directories that are missing. */
     void createDirectories() throws IOException {
+        if (driver.seesClientMounts()) {
+            directories.reserveSecrets(task.name());
+        }
         directories.create(task.name());
     }
 
     /** Creates the directories, writes the payload and templates, and downloads artifacts. */
     List<WrittenTemplate> prepare() throws IOException, DriverFault, ArtifactFault {
         createDirectories();
-        driver.prepareDirectories(launch("prepare", Map.of()));
+        driver.prepareDirectories(describe("prepare", Map.of()));
+        mountSecrets();
         try (TaskFiles files = files()) {
             linkSharedDirectory(files);
             makeMountPoints(files);
@@ -104,6 +110,39 @@ final class TaskSetup {
             return templates(files, null).write(settings.templates(), List.of());
         } catch (EscapingPathException e) {
             throw DriverFault.lasting(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** False if the secrets are in memory already, or belong on the disk. */
+    private boolean mountSecrets() throws IOException {
+        SecretsDirectory secrets = directories.secrets(task.name());
+        if (!secrets.isReserved() || secrets.isMounted()) {
+            return false;
+        }
+        int sizeMb = task.needs().secretsMb();
+        secrets.mount((sizeMb == 0 ? SECRETS_DEFAULT_MB : sizeMb) * MIB);
+        return true;
+    }
+
+    /** Fills {@code secrets/} again if a reboot has emptied it. */
+    private void restoreSecrets() throws IOException, DriverFault, ArtifactFault {
+        if (!mountSecrets()) {
+            return;
+        }
+        boolean isFilled = false;
+        try (TaskFiles files = files()) {
+            TaskVariables onMachine = variables(false);
+            for (Artifact artifact : settings.artifacts()) {
+                if (files.isSecret(onMachine.replaced(artifact.destination()))) {
+                    parts.artifacts().fetch(TaskRules.download(artifact, onMachine), files);
+                }
+            }
+            templates(files, null).write(settings.templates(), List.of());
+            isFilled = true;
+        } finally {
+            if (!isFilled) {
+                directories.secrets(task.name()).unmount(); // The next attempt begins anew.
+            }
         }
     }
 
@@ -158,9 +197,13 @@ final class TaskSetup {
      */
     List<WrittenTemplate> writeAgain(Map<String, Map<String, String>> items, List<WrittenTemplate> before)
             throws IOException, DriverFault {
+        SecretsDirectory secrets = directories.secrets(task.name());
+        if (secrets.isReserved() && !secrets.isMounted()) {
+            return before; // Nothing may reach the disk; the next start writes all templates.
+        }
         if (!driver.hasOwnFiles()) {
             // Earlier releases kept the task's directory for the client; new files would then be the client's too.
-            driver.prepareDirectories(launch("prepare", Map.of()));
+            driver.prepareDirectories(describe("prepare", Map.of()));
         }
         try (TaskFiles files = files()) {
             return templates(files, items).write(settings.templates(), before);
@@ -179,8 +222,16 @@ final class TaskSetup {
         return check.replaced(variables(true)::replaced);
     }
 
-    /** The task as its driver gets it. */
-    TaskLaunch launch(String runId, Map<String, String> variablesOfTemplates) throws DriverFault {
+    /** The task as its driver gets it for a run. May block, since a reboot takes the secrets with it. */
+    TaskLaunch launch(String runId, Map<String, String> variablesOfTemplates)
+            throws IOException, DriverFault, ArtifactFault {
+        if (driver.hasOwnFiles() || driver.hasOwnRoot()) {
+            restoreSecrets();
+        }
+        return describe(runId, variablesOfTemplates);
+    }
+
+    private TaskLaunch describe(String runId, Map<String, String> variablesOfTemplates) throws DriverFault {
         TaskVariables variables = variables(true);
         variables.add(variablesOfTemplates);
         return new TaskLaunch(
@@ -274,7 +325,12 @@ final class TaskSetup {
                 directories.of(task.name()),
                 ports(),
                 limits(),
-                isForTask && driver.hasOwnFiles());
+                isForTask && hasShortPaths());
+    }
+
+    /** A task that was set up without a root of its own keeps the machine's paths, which work with one as well. */
+    private boolean hasShortPaths() {
+        return driver.hasOwnFiles() || (driver.hasOwnRoot() && !directories.isWithoutOwnRoot(task.name()));
     }
 
     /** The ports of the allocation, with the numbers that this task listens on. */

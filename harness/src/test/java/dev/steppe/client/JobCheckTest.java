@@ -72,7 +72,7 @@ final class JobCheckTest {
             IGNORED     | service.tags (Services[0].Tags) has no effect | service { tags = ["a"] } | ''
             IGNORED     | check.address_mode | service {; port = "80"; check {; type = "tcp"; address_mode = "alloc"; }; } | ''
             IGNORED     | header.Connection | service {; port = "80"; check {; type = "http"; header { Connection = ["a"] }; }; } | ''
-            IGNORED     | network.dns has no effect | network {; dns { servers = ["192.0.2.1"] }; } | driver = "exec"; config { command = "a" }
+            IGNORED     | network.dns has no effect | network {; dns { servers = ["192.0.2.1"] }; } | driver = "raw_exec"; config { command = "a" }
             IGNORED     | update.stagger | update { stagger = "1s" } | ''
             IGNORED     | migrate.min_healthy_time | migrate { min_healthy_time = "1s" } | ''
             IGNORED     | restart.render_templates | restart { render_templates = true } | ''
@@ -85,7 +85,7 @@ final class JobCheckTest {
             IGNORED     | spread (Spreads) uses attr.platform.aws.zone | spread { attribute = "${attr.platform.aws.zone}" } | ''
             IGNORED     | api.sock | '' | env { A = "unix://${NOMAD_SECRETS_DIR}/api.sock" }
             IGNORED     | looks up services | '' | env { A = "db.service.consul" }
-            IGNORED     | the task names /local | '' | env { A = "/local/a" }
+            IGNORED     | read their secrets | '' | driver = "exec"; config {; command = "a"; pid_mode = "host"; }
             IGNORED     | port_map has no effect | network {; port "a" {}; } | driver = "docker"; config {; image = "a"; network_mode = "host"; port_map { a = 80 }; }
             IGNORED     | only be checked on a node | '' | driver = "docker"; config {; image = "a:1"; shm_size = "${meta.shm}"; }
             """)

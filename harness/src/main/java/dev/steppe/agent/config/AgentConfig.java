@@ -111,7 +111,7 @@ public record AgentConfig(
      * @param drivers the options of each driver, by its name; checked for the drivers that list theirs
      * @param volumes of the machine that jobs may use, by name
      * @param tls the client's own certificate; null to use the agent's
-     * @param settings what the client itself acts on
+     * @param settings what the client itself acts on, with the agent's files that tasks must not see
      */
     public record Client(
             List<HostAddress> servers,

@@ -81,6 +81,7 @@ public final class AgentConfigReader {
             List<InterfaceAddress> machine)
             throws OperatingFault, IOException {
         List<HclDocument> files = new ArrayList<>();
+        List<Path> paths = new ArrayList<>();
         for (Path place : places) {
             for (Path file : filesOf(place)) {
                 HclDocument document = HclDocument.read(file);
@@ -89,10 +90,11 @@ public final class AgentConfigReader {
                     throw new OperatingFault(document.problems().get(0).text());
                 }
                 files.add(document);
+                paths.add(file);
             }
         }
         ConfigSources sources = new ConfigSources(files, environment, options);
-        AgentConfig config = new AgentConfigReader(sources, machine).config();
+        AgentConfig config = new AgentConfigReader(sources, machine).config(paths);
         List<String> problems = sources.problems();
         if (!problems.isEmpty() || config == null) {
             throw new OperatingFault(String.join(System.lineSeparator(), problems));
@@ -117,7 +119,7 @@ public final class AgentConfigReader {
     }
 
     /** Null if something is wrong; the sources know what. */
-    private @Nullable AgentConfig config() {
+    private @Nullable AgentConfig config(List<Path> files) {
         String region = root.text("region", "global");
         if (!PeerIdentity.isRegionName(region)) {
             root.problem("region", "must have 1 to 64 small letters, digits and -");
@@ -136,7 +138,9 @@ public final class AgentConfigReader {
         HostAddress http = bound("http", ports.whole("http", 1, PORT_MAX, HTTP_PORT));
         Server server = server(region, ports, root.section("server"));
         HostAddress advertised = advertised(http, server);
-        Client client = new ClientSection(root, addresses).read(server, tls);
+        List<Path> agentFiles = new ArrayList<>(files);
+        agentFiles.add(Path.of(directory));
+        Client client = new ClientSection(root, addresses).read(server, tls, agentFiles);
         if (client == null && !root.section("server").flag("enabled", false)) {
             sources.breach("the agent is neither a server nor a client: set server.enabled or client.enabled");
         }

@@ -3,6 +3,7 @@ package dev.steppe.agent.config;
 import dev.steppe.agent.config.AgentConfig.Client;
 import dev.steppe.agent.config.AgentConfig.Server;
 import dev.steppe.client.ClientSettings;
+import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.fingerprint.MachineConfig;
 import dev.steppe.client.fingerprint.MachineConfig.HostNetwork;
 import dev.steppe.ip.IpNetwork;
@@ -12,9 +13,11 @@ import dev.steppe.transport.tls.TlsConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the {@code client} block of an agent. */
@@ -32,9 +35,13 @@ final class ClientSection {
         drivers = new DriverSections(root);
     }
 
-    /** Null if the agent is no client. */
+    /**
+     * Null if the agent is no client.
+     *
+     * @param agentFiles the data directory and the files of the configuration
+     */
     @Nullable
-    Client read(@Nullable Server server, TlsConfig.@Nullable Pem agentTls) {
+    Client read(@Nullable Server server, TlsConfig.@Nullable Pem agentTls, List<Path> agentFiles) {
         boolean isEnabled = section.flag("enabled", false);
         List<HostAddress> servers = servers();
         String pool = section.text("node_pool", "default");
@@ -49,7 +56,12 @@ final class ClientSection {
                 kept.ranges("reserved_ports"));
         SortedMap<String, AgentConfig.HostVolume> volumes = volumes();
         TlsConfig.Pem tls = tls(agentTls);
-        ClientSettings settings = settings();
+        List<Path> hidden = new ArrayList<>(agentFiles);
+        Stream.of(agentTls, tls).filter(Objects::nonNull).forEach(pem -> hidden.add(pem.key()));
+        if (server != null && server.variablesKeyFile() != null) {
+            hidden.add(server.variablesKeyFile());
+        }
+        ClientSettings settings = settings(new MachineView(chrootEnv(), List.of()).hiding(hidden));
         if (!isEnabled) {
             return null;
         }
@@ -72,16 +84,35 @@ final class ClientSection {
         return new Client(servers, pool, nodeClass, meta, reserved, ports, drivers.options(), volumes, tls, settings);
     }
 
-    private ClientSettings settings() {
+    private ClientSettings settings(MachineView view) {
         ClientSettings defaults = ClientSettings.DEFAULT;
         return ClientSettings.builder()
                 .machine(machine())
                 .disk(DiskSettings.disk(section))
                 .artifacts(DiskSettings.artifacts(section.section("artifact")))
+                .view(view)
                 .disabledDrivers(drivers.disabled())
                 .remoteExecDisabled(section.flag("disable_remote_exec", false))
                 .killTimeoutMaxMs(section.timeMs("max_kill_timeout", defaults.killTimeoutMaxMs()))
                 .build();
+    }
+
+    private SortedMap<Path, Path> chrootEnv() {
+        SortedMap<Path, Path> paths = new TreeMap<>();
+        section.mergedMap("chroot_env").forEach((source, target) -> {
+            if (!source.startsWith("/") || target.isEmpty() || (source + target).indexOf('\0') >= 0) {
+                section.problem(
+                        "chroot_env",
+                        "has " + source + ": write an absolute path of the machine = its path in the task");
+                return;
+            }
+            Path inTask = Path.of("/", target).normalize();
+            if (inTask.getNameCount() == 0) {
+                section.problem("chroot_env", "puts " + source + " at /: name the directories below it");
+            }
+            paths.put(Path.of(source).normalize(), inTask);
+        });
+        return paths;
     }
 
     private List<HostAddress> servers() {

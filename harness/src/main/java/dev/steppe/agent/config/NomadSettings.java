@@ -166,9 +166,6 @@ final class NomadSettings {
                 section.problem(lastName(protection.path()), "is true, but " + protection.advice());
             }
         }
-        if (root.section("client").isUnread("chroot_env")) {
-            root.section("client").problem("chroot_env", "cannot be honoured: tasks see the whole machine. Remove it");
-        }
         root.labelled("keyring").forEach((provider, keyring) -> {
             keyring.skipContent();
             if (provider.equals("aead")) {

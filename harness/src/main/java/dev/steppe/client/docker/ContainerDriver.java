@@ -10,6 +10,7 @@ import dev.steppe.client.driver.Reclaim;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.client.files.SecretsDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,6 +75,7 @@ abstract class ContainerDriver implements DriverValidator {
             if (engine().settings().allowsHostVolumes()) {
                 attributes.put(prefix + ".volumes.enabled", "true");
             }
+            attributes.put(prefix + ".secrets_in_memory", Boolean.toString(seesClientMounts()));
             return status(engine(), attributes);
         } catch (IOException e) {
             return DriverStatus.absent("no container engine answers: " + e.getMessage());
@@ -93,6 +95,11 @@ abstract class ContainerDriver implements DriverValidator {
     @Override
     public boolean hasOwnFiles() {
         return true;
+    }
+
+    @Override
+    public boolean seesClientMounts() {
+        return EngineProcess.sharesMounts(socket(engine().settings())) && SecretsDirectory.canMount();
     }
 
     @Override

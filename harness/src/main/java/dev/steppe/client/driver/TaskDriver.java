@@ -62,6 +62,22 @@ public interface TaskDriver extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Whether a task sees its directories as {@code /local}, {@code /secrets} and {@code /alloc} as well as by their
+     * paths on the machine. Does not block once {@link #status} was called.
+     */
+    default boolean hasOwnRoot() {
+        return false;
+    }
+
+    /**
+     * Whether a task would see a file system that the client mounts in its directory. If so, the client keeps its
+     * secrets in memory.
+     */
+    default boolean seesClientMounts() {
+        return false;
+    }
+
     /** Whether a task with this config has ports of its own, to which those of the machine are mapped. */
     default boolean hasOwnNetwork(TaskOptions config) throws DriverFault {
         return false;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A directory that no path leads out of. Each directory on a path is opened from the handle of its parent, so nothing
  * can be exchanged in between. The kernel never follows a symbolic link: the link is read, and its target is walked by
- * the same rules. Mounts are not entered.
+ * the same rules. Mounts are not entered, except for a {@link SecretsDirectory}.
  *
  * <p>Paths are relative to the root. The mounts are those at the time of {@link #of}, so an instance serves one
  * operation. Any thread.
@@ -151,7 +151,8 @@ public final class ConfinedDirectory {
                     }
                     restart = at.resolveSibling(TOP);
                 } else {
-                    if (!isAllowed.test(next.path()) || isMountPoint(next.path())) {
+                    SecretsDirectory secrets = secretsAt(next.path());
+                    if (!isAllowed.test(next.path()) || (isMountPoint(next.path()) && secrets == null)) {
                         throw new EscapingPathException(path.toString());
                     }
                     PosixFileAttributes attributes = next.attributesIfPresent();
@@ -162,7 +163,7 @@ public final class ConfinedDirectory {
                         if (attributes == null) {
                             missing.handle(next);
                         }
-                        directory = next.openDirectory();
+                        directory = secrets == null ? next.openDirectory() : open(secrets.content());
                         next.close();
                         at = next.path();
                         continue;
@@ -197,6 +198,17 @@ public final class ConfinedDirectory {
         }
     }
 
+    /** Null unless the client has mounted a task's secrets at this path. */
+    private @Nullable SecretsDirectory secretsAt(Path path) throws IOException {
+        if (!path.endsWith(SecretsDirectory.NAME) || !isMountPoint(path)) {
+            return null;
+        }
+        SecretsDirectory secrets =
+                new SecretsDirectory(root.resolve(path).resolve(PARENT).normalize());
+        // A task can create names like the client's only further down.
+        return path.getNameCount() <= 2 && secrets.isMounted() ? secrets : null;
+    }
+
     /** Whether something is mounted at this path, which has no links. */
     public boolean isMountPoint(Path path) {
         return mountPoints.contains(path.toString());
@@ -208,6 +220,12 @@ public final class ConfinedDirectory {
      * @throws IOException if something remains; the rest is deleted all the same
      */
     public void delete() throws IOException {
+        empty();
+        Files.delete(root);
+    }
+
+    /** As {@link #delete}, but the root stays. */
+    void empty() throws IOException {
         List<IOException> faults = new ArrayList<>();
         try (SecureDirectoryStream<Path> top = open(root)) {
             Deque<Path> pending = new ArrayDeque<>(names(top));
@@ -219,7 +237,6 @@ public final class ConfinedDirectory {
         if (!faults.isEmpty()) {
             throw faults.get(0);
         }
-        Files.delete(root);
     }
 
     /** @param pending names in {@code top} that are still to be deleted */

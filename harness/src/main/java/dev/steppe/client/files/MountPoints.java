@@ -3,31 +3,63 @@ package dev.steppe.client.files;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The kernel's table of mounts. Device numbers would not do: a bind mount has the number of its source. */
-final class MountPoints {
+public final class MountPoints {
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int MOUNT_POINT_COLUMN = 4;
 
     private MountPoints() {}
 
+    /** The client's mount points, but for those at or below {@code excluded}; parents first. */
+    public static SortedSet<Path> outside(Collection<Path> excluded) throws IOException {
+        List<String> prefixes = excluded.stream().map(path -> path + "/").toList();
+        NavigableSet<Path> points = new TreeSet<>();
+        for (String point : all()) {
+            if (prefixes.stream().noneMatch((point + "/")::startsWith)) {
+                path(point).ifPresent(points::add);
+            }
+        }
+        return points;
+    }
+
+    private static Optional<Path> path(String text) {
+        try {
+            return Optional.of(Path.of(text));
+        } catch (InvalidPathException notInThisLocale) {
+            return Optional.empty();
+        }
+    }
+
     /** The mount points below a directory, relative to it; none on a system without the table. */
     static Set<String> below(Path directory) throws IOException {
-        if (!Files.exists(TABLE)) {
-            return Set.of();
-        }
         String prefix = directory.toRealPath() + "/";
-        return new String(Files.readAllBytes(TABLE), StandardCharsets.UTF_8)
-                .lines()
-                .map(line -> line.split(" ", -1))
-                .filter(columns -> columns.length > MOUNT_POINT_COLUMN)
-                .map(columns -> unescaped(columns[MOUNT_POINT_COLUMN]))
+        return all().stream()
                 .filter(point -> point.startsWith(prefix))
                 .map(point -> point.substring(prefix.length()))
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static List<String> all() throws IOException {
+        if (!Files.exists(TABLE)) {
+            return List.of();
+        }
+        return new String(Files.readAllBytes(TABLE), StandardCharsets.UTF_8)
+                .lines()
+                .map(line -> line.split(" ", MOUNT_POINT_COLUMN + 2))
+                .filter(columns -> columns.length > MOUNT_POINT_COLUMN)
+                .map(columns -> unescaped(columns[MOUNT_POINT_COLUMN]))
+                .toList();
     }
 
     private static String unescaped(String column) {

@@ -12,8 +12,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * belongs to the owner of the task's directory. Paths come from {@link #resolve}. Owned by one thread.
  *
  * <p>Java cannot create directories or links relative to a handle, but it can rename. So everything is completed in a
- * staging directory that only the client can enter, and then renamed into place.
+ * staging directory that only the client can enter, and then renamed into place. Secrets in memory have a staging
+ * directory in their own file system.
  */
 public final class TaskFiles implements Closeable {
     /** Begins the names of the client's temporary directories in an allocation's directory. */
@@ -40,7 +43,10 @@ public final class TaskFiles implements Closeable {
     private final Path allocation;
     private final ConfinedDirectory confined;
     private final Owner taskOwner;
-    private @Nullable Path staging;
+    private final SecretsDirectory secrets;
+    /** By the directory that holds them. */
+    private final Map<Path, Path> stagings = new TreeMap<>();
+
     private int stagedCount;
 
     /** The files of the task with this directory, which exists in that of its allocation. */
@@ -49,6 +55,7 @@ public final class TaskFiles implements Closeable {
         allocation = Objects.requireNonNull(task.getParent());
         confined = ConfinedDirectory.of(allocation, path -> isAllowed(task, path));
         taskOwner = Owner.of(task);
+        secrets = new SecretsDirectory(task);
     }
 
     private static boolean isAllowed(Path task, Path path) {
@@ -81,6 +88,11 @@ public final class TaskFiles implements Closeable {
     /** See {@link #resolve(Path, String)}. */
     public Path resolve(String name) throws EscapingPathException {
         return resolve(task, name);
+    }
+
+    /** Whether the name, as a job writes it, is in {@code secrets/}. */
+    public boolean isSecret(String name) throws EscapingPathException {
+        return allocation.resolve(resolve(name)).startsWith(task.resolve(SecretsDirectory.NAME));
     }
 
     /** Writes the content of a file. */
@@ -123,7 +135,7 @@ public final class TaskFiles implements Closeable {
     private void createDirectory(Location location, int mode, Owner owner) throws IOException {
         synchronized (DIRECTORY_CREATION) {
             if (location.attributesIfPresent() == null) {
-                Path staged = Files.createDirectory(temporary());
+                Path staged = Files.createDirectory(temporary(location));
                 finish(staged, mode, owner);
                 move(staged, location);
             }
@@ -134,7 +146,7 @@ public final class TaskFiles implements Closeable {
     public <E extends Exception> void write(Path path, int mode, Owner owner, Content<E> content)
             throws IOException, E {
         try (Location file = locateNew(path)) {
-            Path staged = temporary();
+            Path staged = temporary(file);
             try (OutputStream out = Files.newOutputStream(staged)) {
                 content.writeTo(out);
             }
@@ -146,8 +158,9 @@ public final class TaskFiles implements Closeable {
     /** Moves a {@link #temporary} file to its place. */
     public void place(Path temporary, Path path, int mode, Owner owner) throws IOException {
         try (Location file = locateNew(path)) {
-            finish(temporary, mode, owner);
-            move(temporary, file);
+            Path staged = isInMemory(file) ? Files.move(temporary, temporary(file)) : temporary;
+            finish(staged, mode, owner);
+            move(staged, file);
         }
     }
 
@@ -186,7 +199,7 @@ public final class TaskFiles implements Closeable {
     /** Creates a symbolic link. It may lead anywhere, since the client follows none out of the directory. */
     public void createSymbolicLink(Path path, Path target) throws IOException {
         try (Location link = locateNew(path)) {
-            Path staged = Files.createSymbolicLink(temporary(), target);
+            Path staged = Files.createSymbolicLink(temporary(link), target);
             taskOwner.applyTo(staged);
             move(staged, link);
         }
@@ -206,10 +219,26 @@ public final class TaskFiles implements Closeable {
 
     /** An unused name that no task can reach. The file is deleted by {@link #close}. */
     public Path temporary() throws IOException {
+        return temporaryIn(allocation);
+    }
+
+    /** A temporary name in the file system of {@code target}. */
+    private Path temporary(Location target) throws IOException {
+        return temporaryIn(isInMemory(target) ? secrets.memory() : allocation);
+    }
+
+    private Path temporaryIn(Path directory) throws IOException {
+        Path staging = stagings.get(directory);
         if (staging == null) {
-            staging = Files.createTempDirectory(allocation, STAGING_PREFIX);
+            staging = Files.createTempDirectory(directory, STAGING_PREFIX);
+            stagings.put(directory, staging);
         }
         return staging.resolve(Integer.toString(stagedCount++));
+    }
+
+    private boolean isInMemory(Location file) throws IOException {
+        Path directory = task.resolve(SecretsDirectory.NAME);
+        return allocation.resolve(file.path()).startsWith(directory) && secrets.isMounted();
     }
 
     private Location locateNew(Path path) throws IOException {
@@ -222,7 +251,9 @@ public final class TaskFiles implements Closeable {
         if (expected == null || !expected.isRegularFile()) {
             return null;
         }
-        Path pinned = Files.createLink(temporary(), allocation.resolve(file.path()));
+        Path path = allocation.resolve(file.path());
+        Path pinned = Files.createLink(
+                temporary(file), isInMemory(file) ? secrets.memory().resolve(task.relativize(path)) : path);
         // The kernel has walked that path, which the task may have changed meanwhile.
         BasicFileAttributes found = Files.readAttributes(pinned, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         return found.isRegularFile() && Objects.equals(found.fileKey(), expected.fileKey()) ? pinned : null;
@@ -245,7 +276,7 @@ public final class TaskFiles implements Closeable {
 
     @Override
     public void close() throws IOException {
-        if (staging != null) {
+        for (Path staging : stagings.values()) {
             ConfinedDirectory.of(staging, path -> true).delete();
         }
     }

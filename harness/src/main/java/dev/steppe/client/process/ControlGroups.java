@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,75 +16,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The control groups of a driver's tasks, one for each run, of version 1 or 2. They limit a task, count what it uses
- * and find every process that belongs to it. Without the right to make groups there are none, and {@link #problem} says
- * so. Stateless apart from the kernel's files; any thread.
+ * and find every process that belongs to it. What the machine or the client's rights do not allow is left out, and
+ * {@link #problem} says so. Stateless apart from the kernel's files; any thread.
  */
 final class ControlGroups {
-    private static final String PARENT = "steppe";
     private static final int REMOVE_ROUNDS = 100;
     private static final long REMOVE_AGAIN_NS = 10_000_000;
     private static final int PERIOD_US = 100_000;
     private static final int SHARES_MIN = 2;
     private static final int SHARES_MAX = 262_144;
     private static final int WEIGHT_MAX = 10_000;
+    /** Files that a kernel has only if it counts swap. */
+    private static final List<String> SWAP_FILES = List.of("memory.swap.max", "memory.memsw.limit_in_bytes");
 
-    private final Path root;
+    private final GroupHierarchy hierarchy;
     private final String owner;
-    private final boolean isUnified;
-    private final String problem;
 
-    private ControlGroups(Path root, String owner, boolean isUnified, String problem) {
-        this.root = root;
+    /** @param owner keeps the groups of several clients and drivers on one machine apart */
+    ControlGroups(GroupHierarchy hierarchy, String owner) {
+        this.hierarchy = hierarchy;
         this.owner = owner;
-        this.isUnified = isUnified;
-        this.problem = problem;
     }
 
-    /**
-     * The groups below {@code root}, usually {@code /sys/fs/cgroup}.
-     *
-     * @param owner keeps the groups of several clients on one machine apart
-     */
-    static ControlGroups under(Path root, String owner) {
-        boolean isUnified = Files.exists(root.resolve("cgroup.controllers"));
-        ControlGroups groups = new ControlGroups(root, owner, isUnified, "");
-        try {
-            groups.prepare();
-            return groups;
-        } catch (IOException e) {
-            String problem = "tasks have no limits, because the client may not make control groups: " + e;
-            return new ControlGroups(root, owner, isUnified, problem);
-        }
-    }
-
-    /** Why tasks have no limits; empty if they have. */
+    /** Which limits tasks lack, and why; empty if they have all. */
     String problem() {
-        return problem;
-    }
-
-    private void prepare() throws IOException {
-        if (!isUnified) {
-            for (String controller : List.of("memory", "cpu")) {
-                if (!Files.isDirectory(root.resolve(controller))) {
-                    throw new IOException(root + " has no controller " + controller);
-                }
-                createParent(root.resolve(controller));
-            }
-            return;
-        }
-        Path parent = createParent(root);
-        for (Path one : List.of(root, parent)) {
-            Files.writeString(one.resolve("cgroup.subtree_control"), "+memory +cpu +cpuset +pids");
-        }
-    }
-
-    /** Another client may have created it, as another user. */
-    private static Path createParent(Path tree) throws IOException {
-        Path parent = Files.createDirectories(tree.resolve(PARENT));
-        if (!Files.isWritable(parent)) {
-            throw new IOException(parent + " may not be written");
-        }
-        return parent;
+        return hierarchy.problem();
     }
 
     /**
@@ -93,46 +48,52 @@ final class ControlGroups {
      *
      * @param limits null = none
      * @param isCpuHard whether the task gets no more than its share of the processors even if they are idle
+     * @param pidsMax processes and threads of a task with limits; 0 = any number
      */
-    List<Path> create(String runId, @Nullable TaskLimits limits, boolean isCpuHard) throws IOException {
-        if (!problem.isEmpty()) {
-            return List.of();
+    List<Path> create(String runId, @Nullable TaskLimits limits, boolean isCpuHard, int pidsMax) throws IOException {
+        Map<String, String> values = new LinkedHashMap<>();
+        if (limits != null) {
+            values.putAll(hierarchy.isUnified() ? unified(limits, isCpuHard) : separate(limits, isCpuHard));
+            if (!limits.cores().isEmpty()) {
+                values.put("cpuset.cpus", coreList(limits));
+            }
+            if (pidsMax > 0) {
+                values.put("pids.max", Integer.toString(pidsMax));
+            }
         }
         List<Path> groups = new ArrayList<>();
-        if (isUnified) {
-            Path group = Files.createDirectories(group("", runId));
-            write(group, limits == null ? Map.of() : unified(limits, isCpuHard));
-            groups.add(group);
-            return groups;
+        for (Path parent : hierarchy.accounting()) {
+            groups.add(create(parent, runId));
         }
-        Map<String, Map<String, String>> controllers = limits == null ? Map.of() : separate(limits, isCpuHard);
-        for (String controller : List.of("memory", "cpu", "cpuacct", "cpuset", "unified")) {
-            boolean isNeeded = !controller.equals("cpuset") || controllers.containsKey("cpuset");
-            if (isNeeded && Files.isDirectory(root.resolve(controller))) {
-                Path group = Files.createDirectories(group(controller, runId));
-                if (controller.equals("cpuset")) {
-                    inheritNodes(group);
+        for (Map.Entry<String, String> value : values.entrySet()) {
+            String file = value.getKey();
+            Path parent = hierarchy.parent(file.substring(0, file.indexOf('.')));
+            if (parent != null) {
+                Path group = parent.resolve(name(runId));
+                if (!groups.contains(group)) {
+                    groups.add(create(parent, runId));
                 }
-                write(group, controllers.getOrDefault(controller, Map.of()));
-                groups.add(group);
+                write(group.resolve(file), value.getValue());
             }
         }
         return groups;
     }
 
-    /** A group for cores accepts no process until it and its parent name cores and memory nodes. */
-    private void inheritNodes(Path group) throws IOException {
-        Path parent = root.resolve("cpuset").resolve(PARENT);
-        for (String file : List.of("cpuset.cpus", "cpuset.mems")) {
-            String all = Files.readString(root.resolve("cpuset").resolve(file)).strip();
-            Files.writeString(parent.resolve(file), all);
-            Files.writeString(group.resolve(file), all);
+    private Path create(Path parent, String runId) throws IOException {
+        Path group = Files.createDirectories(parent.resolve(name(runId)));
+        if (!hierarchy.isUnified() && parent.equals(hierarchy.parent("cpuset"))) {
+            GroupHierarchy.inheritCores(group);
         }
+        return group;
     }
 
-    private static void write(Path group, Map<String, String> values) throws IOException {
-        for (Map.Entry<String, String> value : values.entrySet()) {
-            Files.writeString(group.resolve(value.getKey()), value.getValue());
+    private static void write(Path file, String value) throws IOException {
+        try {
+            Files.writeString(file, value);
+        } catch (IOException e) {
+            if (!SWAP_FILES.contains(String.valueOf(file.getFileName()))) {
+                throw e;
+            }
         }
     }
 
@@ -140,33 +101,29 @@ final class ControlGroups {
         Map<String, String> values = new LinkedHashMap<>();
         values.put("memory.max", limits.memoryMaxBytes() == 0 ? "max" : Long.toString(limits.memoryMaxBytes()));
         values.put("memory.low", Long.toString(limits.memoryBytes()));
+        values.put("memory.swap.max", "0");
         long shares = shares(limits);
         values.put(
                 "cpu.weight", Long.toString(1 + (shares - SHARES_MIN) * (WEIGHT_MAX - 1) / (SHARES_MAX - SHARES_MIN)));
         if (isCpuHard) {
             values.put("cpu.max", quotaUs(limits) + " " + PERIOD_US);
         }
-        if (!limits.cores().isEmpty()) {
-            values.put("cpuset.cpus", coreList(limits));
-        }
         return values;
     }
 
-    private static Map<String, Map<String, String>> separate(TaskLimits limits, boolean isCpuHard) {
-        Map<String, String> memory = new LinkedHashMap<>();
-        memory.put("memory.limit_in_bytes", limits.memoryMaxBytes() == 0 ? "-1" : "" + limits.memoryMaxBytes());
-        memory.put("memory.soft_limit_in_bytes", Long.toString(limits.memoryBytes()));
-        Map<String, String> cpu = new LinkedHashMap<>();
-        cpu.put("cpu.shares", Long.toString(shares(limits)));
+    private static Map<String, String> separate(TaskLimits limits, boolean isCpuHard) {
+        Map<String, String> values = new LinkedHashMap<>();
+        String maxBytes = limits.memoryMaxBytes() == 0 ? "-1" : Long.toString(limits.memoryMaxBytes());
+        values.put("memory.limit_in_bytes", maxBytes);
+        values.put("memory.soft_limit_in_bytes", Long.toString(limits.memoryBytes()));
+        values.put("memory.memsw.limit_in_bytes", maxBytes); // memory and swap together
+        values.put("memory.swappiness", "0");
+        values.put("cpu.shares", Long.toString(shares(limits)));
         if (isCpuHard) {
-            cpu.put("cpu.cfs_period_us", Integer.toString(PERIOD_US));
-            cpu.put("cpu.cfs_quota_us", Long.toString(quotaUs(limits)));
+            values.put("cpu.cfs_period_us", Integer.toString(PERIOD_US));
+            values.put("cpu.cfs_quota_us", Long.toString(quotaUs(limits)));
         }
-        Map<String, Map<String, String>> controllers = new LinkedHashMap<>(Map.of("memory", memory, "cpu", cpu));
-        if (!limits.cores().isEmpty()) {
-            controllers.put("cpuset", Map.of("cpuset.cpus", coreList(limits)));
-        }
-        return controllers;
+        return values;
     }
 
     private static long shares(TaskLimits limits) {
@@ -184,79 +141,66 @@ final class ControlGroups {
 
     /** The groups of a run that exist. */
     List<Path> of(String runId) {
-        Stream<String> controllers =
-                isUnified ? Stream.of("") : Stream.of("memory", "cpu", "cpuacct", "cpuset", "unified");
-        return controllers
-                .map(controller -> group(controller, runId))
-                .filter(Files::isDirectory)
+        return hierarchy.searched().stream()
+                .map(parent -> parent.resolve(name(runId)))
+                .filter(group -> group.toFile().isDirectory())
                 .toList();
     }
 
-    private Path group(String controller, String runId) {
-        return root.resolve(controller).resolve(PARENT).resolve(owner + "." + runId);
+    private String name(String runId) {
+        return owner + "." + runId;
     }
 
     /** Whether the kernel has killed a process of the run because its memory was used up. */
     boolean isOomKilled(String runId) {
-        Path counts = isUnified
-                ? group("", runId).resolve("memory.events")
-                : group("memory", runId).resolve("memory.oom_control");
-        return number(counts, "oom_kill").orElse(0) > 0;
+        String file = hierarchy.isUnified() ? "memory.events" : "memory.oom_control";
+        return number(of(runId), file, "oom_kill").orElse(0) > 0;
     }
 
     /** What the run uses; null if nothing counts it. */
     @Nullable
     TaskStats stats(String runId) {
-        OptionalLong memoryBytes = isUnified
-                ? number(group("", runId).resolve("memory.current"), "")
-                : number(group("memory", runId).resolve("memory.usage_in_bytes"), "");
-        OptionalLong cpuNs = isUnified
-                ? number(group("", runId).resolve("cpu.stat"), "usage_usec")
-                : number(group("cpuacct", runId).resolve("cpuacct.usage"), "");
+        List<Path> groups = of(runId);
+        OptionalLong memoryBytes =
+                number(groups, hierarchy.isUnified() ? "memory.current" : "memory.usage_in_bytes", "");
+        OptionalLong cpuUs = number(groups, "cpu.stat", "usage_usec");
+        OptionalLong cpuNs =
+                cpuUs.isPresent() ? OptionalLong.of(cpuUs.getAsLong() * 1_000) : number(groups, "cpuacct.usage", "");
         if (memoryBytes.isEmpty() || cpuNs.isEmpty()) {
             return null;
         }
-        return new TaskStats(
-                memoryBytes.getAsLong(), cpuNs.getAsLong() * (isUnified ? 1_000 : 1), residentBytes(runId));
+        return new TaskStats(memoryBytes.getAsLong(), cpuNs.getAsLong(), residentBytes(groups));
     }
 
     /** Anonymous memory and mapped files, without the cache of files that were only read or written. */
-    private long residentBytes(String runId) {
-        Path counts = group(isUnified ? "" : "memory", runId).resolve("memory.stat");
-        OptionalLong anonymous = number(counts, isUnified ? "anon" : "total_rss");
-        OptionalLong mapped = number(counts, isUnified ? "file_mapped" : "total_mapped_file");
+    private long residentBytes(List<Path> groups) {
+        boolean isUnified = hierarchy.isUnified();
+        OptionalLong anonymous = number(groups, "memory.stat", isUnified ? "anon" : "total_rss");
+        OptionalLong mapped = number(groups, "memory.stat", isUnified ? "file_mapped" : "total_mapped_file");
         return anonymous.isEmpty() ? TaskStats.UNKNOWN : anonymous.getAsLong() + mapped.orElse(0);
     }
 
-    /** The number after {@code name} in a file of lines; the only number of the file if the name is empty. */
-    private static OptionalLong number(Path file, String name) {
+    /** The number after {@code name} in a file of any of the groups; its only number if the name is empty. */
+    private static OptionalLong number(List<Path> groups, String file, String name) {
         try {
-            return Files.readString(file)
-                    .lines()
+            return groups.stream()
+                    .flatMap(group -> GroupHierarchy.lines(group.resolve(file)).stream())
                     .map(line -> line.split(" ", -1))
                     .filter(words -> name.isEmpty() ? words.length == 1 : words.length == 2 && words[0].equals(name))
                     .mapToLong(words -> Long.parseLong(words[words.length - 1]))
                     .findFirst();
-        } catch (IOException | NumberFormatException absent) {
+        } catch (NumberFormatException unknownFormat) {
             return OptionalLong.empty();
         }
     }
 
-    /** The processes of the run, as far as groups know them. */
+    /** The processes of the run, as far as groups know them. Those in other pid namespaces are left out. */
     List<String> processes(String runId) {
         return of(runId).stream()
-                .flatMap(group -> lines(group.resolve("cgroup.procs")).stream())
+                .flatMap(group -> GroupHierarchy.lines(group.resolve("cgroup.procs")).stream())
+                .filter(pid -> !pid.equals("0"))
                 .distinct()
                 .toList();
-    }
-
-    /** The lines of a file; none if it is gone. */
-    private static List<String> lines(Path file) {
-        try {
-            return Files.readAllLines(file);
-        } catch (IOException gone) {
-            return List.of();
-        }
     }
 
     /** Kills every process of the run at once; false if this kernel cannot. */
@@ -286,8 +230,8 @@ final class ControlGroups {
 
     /** Removes groups of runs that are not in {@code runIds}, such as those that were busy when they were removed. */
     void retain(List<String> runIds) {
-        for (Path parent : isUnified ? List.of(root) : Arrays.asList(children(root))) {
-            for (Path group : children(parent.resolve(PARENT))) {
+        for (Path parent : hierarchy.searched()) {
+            for (Path group : children(parent)) {
                 String name = group.getFileName().toString();
                 if (name.startsWith(owner + ".") && !runIds.contains(name.substring(owner.length() + 1))) {
                     delete(group);

@@ -9,11 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
-/** Runs a Java program with the JVM of the node; user and limits are those of {@link ExecDriver}. */
-public final class JavaDriver extends ProcessDriver {
+/** Runs a Java program with the JVM of the node; user, root and limits are those of {@link ExecDriver}. */
+public final class JavaDriver extends IsolatingDriver {
     /** Found by {@link java.util.ServiceLoader}. */
     public JavaDriver() {
         // Opened later, by its client.
@@ -31,10 +31,7 @@ public final class JavaDriver extends ProcessDriver {
             return DriverStatus.absent(missing().orElse("there is no java in " + Programs.PATH));
         }
         try {
-            TreeMap<String, String> attributes = new TreeMap<>();
-            attributes.put("driver.java", "1");
-            attributes.put("driver.java.version", version(java.get()));
-            return DriverStatus.healthy(TaskUser.restriction(groups().problem()), attributes);
+            return status(Map.of("driver.java.version", version(java.get())));
         } catch (IOException e) {
             return DriverStatus.absent(java.get() + " does not run: " + e);
         }
@@ -68,12 +65,7 @@ public final class JavaDriver extends ProcessDriver {
     }
 
     @Override
-    String user(String wanted) throws DriverFault {
-        return TaskUser.withoutRights(name(), wanted);
-    }
-
-    @Override
-    Invocation invocation(TaskOptions config) throws DriverFault {
+    List<String> command(TaskOptions config) throws DriverFault {
         String jar = config.text("jar_path", "");
         String mainClass = config.text("class", "");
         String classPath = config.text("class_path", "");
@@ -87,9 +79,6 @@ public final class JavaDriver extends ProcessDriver {
         }
         command.addAll(jar.isEmpty() ? List.of(mainClass) : List.of("-jar", jar));
         command.addAll(config.texts("args"));
-        boolean isCpuHard = config.flag("cpu_hard_limit", false);
-        String workDir = workDir(config);
-        config.refuseRest(name());
-        return new Invocation(command, true, isCpuHard, workDir);
+        return command;
     }
 }

@@ -11,19 +11,14 @@ import dev.steppe.client.driver.TaskOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the drivers of this package share. They differ in the command, the user and the limits of a task. */
 abstract class ProcessDriver implements DriverValidator {
-    private static final Path CONTROL_GROUPS = Path.of("/sys/fs/cgroup");
-
     private @Nullable DriverContext context;
     private @Nullable ControlGroups groups;
     private @Nullable RunTable runs;
@@ -42,8 +37,23 @@ abstract class ProcessDriver implements DriverValidator {
      * @param isLimited whether the task has the limits of its launch
      * @param isCpuHard whether idle processors are of no use to it
      * @param workDir where it starts; empty = in its directory
+     * @param oomScoreAdj how much sooner than others the kernel kills it when the machine lacks memory
      */
-    record Invocation(List<String> command, boolean isLimited, boolean isCpuHard, String workDir) {}
+    record Invocation(List<String> command, boolean isLimited, boolean isCpuHard, String workDir, int oomScoreAdj) {
+        Invocation(List<String> command, boolean isLimited, boolean isCpuHard, String workDir) {
+            this(command, isLimited, isCpuHard, workDir, 0);
+        }
+    }
+
+    /** What a task has for itself on this node; refuses what the node does not allow. */
+    Isolation isolation(TaskLaunch launch) throws DriverFault {
+        return Isolation.NONE;
+    }
+
+    /** How many processes and threads a task with limits may have; 0 = any number. */
+    int pidsMax() {
+        return 0;
+    }
 
     /** The option {@code work_dir}: an absolute path, or empty. */
     static String workDir(TaskOptions config) throws DriverFault {
@@ -59,7 +69,7 @@ abstract class ProcessDriver implements DriverValidator {
     public final void open(DriverContext given) {
         context = given;
         String owner = Integer.toHexString(given.directory().toAbsolutePath().hashCode());
-        groups = ControlGroups.under(CONTROL_GROUPS, name() + "-" + owner);
+        groups = new ControlGroups(GroupHierarchy.ofClient(), name() + "-" + owner);
         StrayRuns.remove(given.directory(), groups());
         if (missing().isEmpty()) {
             SupervisorLink.warmUp(given.directory());
@@ -86,7 +96,7 @@ abstract class ProcessDriver implements DriverValidator {
         RunTable known = runs;
         if (known == null) {
             groups().retain(RunFiles.started(context().directory()));
-            entry = new TaskEntry(context().directory());
+            entry = new TaskEntry(context().directory(), context().view());
             known = new RunTable(context().directory(), groups());
             runs = known;
         }
@@ -97,7 +107,7 @@ abstract class ProcessDriver implements DriverValidator {
     public void check(TaskLaunch launch) throws DriverFault {
         user(launch.user());
         invocation(launch.config().unread());
-        VolumeMounts.check(launch);
+        VolumeMounts.check(launch, isolation(launch));
     }
 
     @Override
@@ -106,33 +116,9 @@ abstract class ProcessDriver implements DriverValidator {
     }
 
     @Override
-    public final List<String> validate(TaskLaunch launch) throws DriverFault {
-        Invocation how = invocation(launch.config().unread());
-        if (!how.isLimited()) {
-            return List.of();
-        }
-        if (launch.user().equals("root")) {
-            throw TaskUser.notAsRoot(name());
-        }
-        List<String> texts = new ArrayList<>(how.command());
-        texts.addAll(launch.env().values());
-        return Stream.of("/local", "/secrets", "/alloc")
-                .filter(directory -> texts.stream().anyMatch(text -> names(text, directory)))
-                .map(directory -> "the task names " + directory + ", but the driver " + name() + " gives it no root of"
-                        + " its own; use ${NOMAD_TASK_DIR}, ${NOMAD_SECRETS_DIR} or ${NOMAD_ALLOC_DIR}")
-                .toList();
-    }
-
-    /** Whether {@code text} has an absolute path that begins with {@code directory}. */
-    private static boolean names(String text, String directory) {
-        for (int at = text.indexOf(directory); at >= 0; at = text.indexOf(directory, at + 1)) {
-            int end = at + directory.length();
-            if ((at == 0 || " \n=:,<>'\"".indexOf(text.charAt(at - 1)) >= 0)
-                    && (end == text.length() || "/ \n:,;'\"".indexOf(text.charAt(end)) >= 0)) {
-                return true;
-            }
-        }
-        return false;
+    public List<String> validate(TaskLaunch launch) throws DriverFault {
+        invocation(launch.config().unread());
+        return List.of();
     }
 
     @Override
@@ -155,36 +141,23 @@ abstract class ProcessDriver implements DriverValidator {
         Invocation how = invocation(launch.config().unread());
         try {
             RunTable starter = runs(); // The first call removes groups that belong to no run.
-            TaskUser.checkAccess(user, launch.directories().task());
             FileOwner.give(launch.directories(), user);
-            List<String> command = Programs.resolved(how.command(), launch);
-            List<Path> inGroups =
-                    groups().create(launch.runId(), how.isLimited() ? launch.limits() : null, how.isCpuHard());
-            Path workDir = launch.directories().task().resolve(how.workDir());
-            EntryCommand entering = opened(entry).prepare(withLogin(launch, user), user, inGroups, command, workDir);
-            return new ProcessTask(starter.start(launch, entering), starter, opened(entry), groups());
+            Isolation isolation = isolation(launch);
+            List<Path> inGroups = groups().create(
+                            launch.runId(), how.isLimited() ? launch.limits() : null, how.isCpuHard(), pidsMax());
+            try (TaskEntry.Prepared prepared =
+                    opened(entry).prepare(launch, how, TaskUser.named(user), isolation, inGroups)) {
+                return new ProcessTask(starter.start(launch, prepared.command()), starter, opened(entry), groups());
+            } catch (IOException | DriverFault e) {
+                RunFiles files = new RunFiles(context().directory(), launch.runId());
+                if (!files.isClaimed()) {
+                    starter.forget(files);
+                }
+                throw e;
+            }
         } catch (IOException e) {
             throw DriverFault.passing("the task could not be set up: " + e);
         }
-    }
-
-    /** Adds the variables that describe the user, unless the job sets them. */
-    private static TaskLaunch withLogin(TaskLaunch launch, String user) {
-        SortedMap<String, String> env =
-                new TreeMap<>(TaskUser.login(user, launch.directories().task()));
-        env.putAll(launch.env());
-        return new TaskLaunch(
-                launch.runId(),
-                launch.allocationId(),
-                launch.task(),
-                launch.user(),
-                launch.config(),
-                env,
-                launch.directories(),
-                launch.ports(),
-                launch.devices(),
-                launch.mounts(),
-                launch.limits());
     }
 
     @Override
@@ -226,7 +199,7 @@ abstract class ProcessDriver implements DriverValidator {
         if (!Files.exists(Path.of("/proc/self/stat"))) {
             return Optional.of("it needs Linux");
         }
-        for (String program : List.of("sh", "setsid", "setpriv", "id")) {
+        for (String program : List.of("sh", "setsid", "setpriv", "id", "getent")) {
             if (Programs.find(program, Programs.PATH).isEmpty()) {
                 return Optional.of("the program " + program + " is missing; install util-linux and coreutils");
             }

@@ -108,9 +108,10 @@ final class ProcessExecSession implements ExecSession {
 
     private static String terminalOf(ProcessHandle process) {
         try {
-            String name = Files.readSymbolicLink(Path.of("/proc", Long.toString(process.pid()), "fd", "0"))
-                    .toString();
-            return name.startsWith(TERMINALS) ? name : "";
+            // Not its name: an isolated task has terminals of its own, whose numbers the machine uses as well.
+            Path input = Path.of("/proc", Long.toString(process.pid()), "fd", "0");
+            Path name = Files.readSymbolicLink(input);
+            return name.startsWith(TERMINALS) ? input.toString() : "";
         } catch (IOException gone) {
             return "";
         }

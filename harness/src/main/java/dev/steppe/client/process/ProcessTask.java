@@ -92,10 +92,15 @@ final class ProcessTask implements RunningTask {
 
     @Override
     public ExecSession exec(ExecCommand command, ExecOutput output) throws DriverFault {
-        if (run.exit().isDone()) {
-            throw DriverFault.passing("the task " + handle() + " does not run, so no command can run beside it");
+        try {
+            Optional<ProcessIdentity> main = run.files().mainProcess();
+            if (run.exit().isDone() || main.isEmpty()) {
+                throw DriverFault.passing("the task " + handle() + " does not run, so no command can run beside it");
+            }
+            return entry.exec(handle(), main.get().pid(), groups.of(handle()), command, output);
+        } catch (IOException e) {
+            throw DriverFault.passing("the main process of " + handle() + " cannot be found: " + e);
         }
-        return entry.exec(run.files(), groups.of(handle()), command, output);
     }
 
     @Override

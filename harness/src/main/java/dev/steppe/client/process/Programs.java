@@ -6,10 +6,12 @@ import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.TaskFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the program that a task names. */
@@ -19,47 +21,68 @@ final class Programs {
 
     private Programs() {}
 
+    /** The files that a task sees. */
+    interface VisibleFiles {
+        /** Where the client finds what the task has at an absolute path; may be empty if there is nothing. */
+        Optional<Path> find(Path path) throws IOException;
+    }
+
     /**
      * The command with the path of its program: a path as it is, a name from the task's {@code local} directory, the
      * task's directory, or {@code PATH}. If there is none, a file of the task with that name is made executable, since
      * templates and downloads are not.
      */
-    static List<String> resolved(List<String> command, TaskLaunch launch) throws DriverFault, IOException {
+    static List<String> resolved(List<String> command, TaskLaunch launch, VisibleFiles files)
+            throws DriverFault, IOException {
         String name = command.get(0);
         TaskLaunch.Directories directories = launch.directories();
-        String path = directories.local() + ":" + directories.task() + ":"
-                + launch.env().getOrDefault("PATH", PATH);
+        Path task = directories.task();
+        String path = name.contains("/")
+                ? task.toString()
+                : directories.local() + ":" + task + ":" + launch.env().getOrDefault("PATH", PATH);
         List<Path> ownFiles = name.contains("/")
-                ? List.of(directories.task().resolve(name))
-                : List.of(directories.local().resolve(name), directories.task().resolve(name));
-        Path program = (name.contains("/")
-                        ? ownFiles.stream().filter(Programs::isProgram).findFirst()
-                        : find(name, path))
-                .orElse(null);
+                ? List.of(task.resolve(name))
+                : List.of(directories.local().resolve(name), task.resolve(name));
+        List<Path> candidates = new ArrayList<>(ownFiles);
+        if (!name.contains("/")) {
+            for (String directory : launch.env().getOrDefault("PATH", PATH).split(":", -1)) {
+                candidates.add(task.resolve(directory).resolve(name));
+            }
+        }
+        Path program = first(candidates, files, Programs::isProgram);
         if (program == null) {
-            program = madeExecutable(ownFiles, directories.task());
+            makeExecutable(first(ownFiles, files, Files::isRegularFile), task);
+            program = first(ownFiles, files, Programs::isProgram);
         }
         if (program == null) {
-            throw DriverFault.lasting("the command \"" + name + "\" is not on this node, or may not be executed;"
-                    + " looked in " + (name.contains("/") ? directories.task() : path));
+            throw DriverFault.lasting(
+                    "the command \"" + name + "\" is not on this node, or may not be executed; looked in " + path);
         }
         List<String> resolved = new ArrayList<>(command);
         resolved.set(0, program.toString());
         return resolved;
     }
 
-    /** The first regular file of {@code candidates}; null if there is none, or it is not the task's own. */
-    private static @Nullable Path madeExecutable(List<Path> candidates, Path task) throws IOException {
-        Path file = candidates.stream().filter(Files::isRegularFile).findFirst().orElse(null);
+    private static @Nullable Path first(List<Path> candidates, VisibleFiles files, Predicate<Path> isSought)
+            throws IOException {
+        for (Path candidate : candidates) {
+            if (files.find(candidate).filter(isSought).isPresent()) {
+                return candidate;
+            }
+        }
+        return null;
+    }
+
+    /** Leaves a file as it is that is not the task's own. */
+    private static void makeExecutable(@Nullable Path file, Path task) throws IOException {
         if (file == null) {
-            return null;
+            return;
         }
         try (TaskFiles files = new TaskFiles(task)) {
             files.makeExecutable(files.resolve(file.toString()));
-        } catch (EscapingPathException outside) {
-            return null;
+        } catch (EscapingPathException | NoSuchFileException outside) {
+            return;
         }
-        return isProgram(file) ? file : null;
     }
 
     static Optional<Path> find(String name, String path) {

@@ -14,6 +14,8 @@ import java.util.TreeMap;
  * {@code enabled}, since whoever may submit a job then has the client's rights.
  */
 public final class RawExecDriver extends ProcessDriver {
+    private static final int OOM_SCORE_ADJ_MAX = 1_000;
+
     /** Found by {@link java.util.ServiceLoader}. */
     public RawExecDriver() {
         // Opened later, by its client.
@@ -52,7 +54,12 @@ public final class RawExecDriver extends ProcessDriver {
         List<String> command = new ArrayList<>(List.of(config.text("command")));
         command.addAll(config.texts("args"));
         String workDir = workDir(config);
+        long oomScoreAdj = config.number("oom_score_adj");
+        if (oomScoreAdj > OOM_SCORE_ADJ_MAX) {
+            throw DriverFault.lasting("\"oom_score_adj\" in the task's config must be from 0 to " + OOM_SCORE_ADJ_MAX
+                    + ", not " + oomScoreAdj);
+        }
         config.refuseRest(name());
-        return new Invocation(command, false, false, workDir);
+        return new Invocation(command, false, false, workDir, (int) oomScoreAdj);
     }
 }

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * .exit.new        room for the exit code, so that a full disk does not lose it; exists while the run is supervised
  * .exit            the exit code, once the logs are complete; -1 if it is unknown
  * .stdout .stderr  named pipes
+ * .env             see {@link TaskEnvironment}
+ * .mnt             a link to the task's {@link MountNamespace}, while the task starts
+ * .volumes         exists for a run with volumes that a release without supervisors has started
  * </pre>
  *
  * <p>None is forced to the disk: no process survives a power cut either.
@@ -38,7 +41,7 @@ record RunFiles(Path directory, String runId) {
     private static final String BLANK_EXIT = "    ";
     private static final String ENVIRONMENT = ".env";
     private static final String VOLUMES = ".volumes";
-    private static final String USER = "# user ";
+    private static final String MOUNTS = ".mnt";
 
     /**
      * @param settings null if a release without supervisors has started the run, by a shell of its own and without
@@ -76,31 +79,16 @@ record RunFiles(Path directory, String runId) {
         return Files.exists(file(CLAIM));
     }
 
-    /** The shell commands that set up the task; readable for the owner only, since they contain secrets. */
     Path environment() {
         return file(ENVIRONMENT);
     }
 
-    /** @param user who runs the task; empty = the client's user */
-    void writeEnvironment(String user, String commands) throws IOException {
-        Path fresh = Files.createTempFile(directory, runId, ".new"); // for its owner only
-        Files.writeString(fresh, USER + user + "\n" + commands);
-        Files.move(fresh, environment(), StandardCopyOption.ATOMIC_MOVE);
+    Path mounts() {
+        return file(MOUNTS);
     }
 
-    /** The shell commands that mount the task's volumes; missing if it has none. */
     Path volumes() {
         return file(VOLUMES);
-    }
-
-    /** Who runs the task; empty = the client's user. */
-    String user() throws IOException {
-        try (Stream<String> lines = Files.lines(environment())) {
-            return lines.findFirst()
-                    .filter(line -> line.startsWith(USER))
-                    .orElse(USER)
-                    .substring(USER.length());
-        }
     }
 
     static boolean isPipe(String fileName) {
@@ -188,7 +176,8 @@ record RunFiles(Path directory, String runId) {
 
     /** Deletes all of them; the claim last, since it stands for the others. */
     void delete() throws IOException {
-        for (String kind : List.of(ENVIRONMENT, VOLUMES, STDOUT, STDERR, PID + NEW, PID, EXIT + NEW, EXIT, CLAIM)) {
+        for (String kind :
+                List.of(ENVIRONMENT, VOLUMES, MOUNTS, STDOUT, STDERR, PID + NEW, PID, EXIT + NEW, EXIT, CLAIM)) {
             Files.deleteIfExists(file(kind));
         }
     }

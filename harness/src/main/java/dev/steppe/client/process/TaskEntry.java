@@ -4,109 +4,156 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecOutput;
 import dev.steppe.client.driver.ExecSession;
+import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.process.ProcessDriver.Invocation;
+import dev.steppe.client.process.TaskEnvironment.Membership;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** Builds the commands that enter the groups, mounts, user and environment of a task. Any thread. */
+/** Builds the commands that enter the groups, namespaces, user and environment of a task. Any thread. */
 final class TaskEntry {
-    private static final String VOLUMES_SCRIPT = "task-volumes.sh";
-
-    private static final String START = """
-            user=$1 groups=$2 env=$3 volumes=${4:+nsenter --mount=/proc/self/fd/9}
-            shift 4
-            for group in $groups; do
-              echo $$ > "$group/cgroup.procs" || exit 125
-            done
-            exec 3< "$env"
-            echo >&4
-            enter='eval "$(cat <&3)" && exec 3<&- 4>&- 9<&- && exec "$@"'
-            [ -n "$user" ] || exec $volumes sh -c "$enter" task "$@"
-            [ -z "$volumes" ] || exec setpriv --regid="$(id -g "$user")" --groups="$(id -G "$user" | tr " " ,)" \
-              --no-new-privs --inh-caps=-all $volumes --setuid="$(id -u "$user")" sh -c "$enter" task "$@"
-            exec setpriv --reuid="$user" --regid="$(id -g "$user")" --init-groups --no-new-privs --inh-caps=-all \
-              sh -c "$enter" task "$@"
-            """;
-
-    /**
-     * Enters the groups and takes the user of a task, whose environment is on file descriptor 3. A task with volumes
-     * has a mount namespace.
-     */
-    private static final String EXEC = """
-            user=$1 groups=$2 env=$3 volumes=${4:+nsenter --mount=$4}
-            shift 4
-            for group in $groups; do
-              echo $$ > "$group/cgroup.procs" || exit 125
-            done
-            exec 3< "$env"
-            enter='eval "$(cat <&3)" && exec 3<&- && exec "$@"'
-            [ -n "$user" ] || exec $volumes sh -c "$enter" exec "$@"
-            [ -z "$volumes" ] || exec setpriv --regid="$(id -g "$user")" --groups="$(id -G "$user" | tr " " ,)" \
-              --no-new-privs --inh-caps=-all $volumes --setuid="$(id -u "$user")" sh -c "$enter" exec "$@"
-            exec setpriv --reuid="$user" --regid="$(id -g "$user")" --init-groups --no-new-privs --inh-caps=-all \
-              sh -c "$enter" exec "$@"
-            """;
+    private static final String MOUNTS = "mnt";
 
     private final Path directory;
+    private final MachineView view;
 
-    /** Writes the scripts into the driver's directory. */
-    TaskEntry(Path directory) throws IOException {
+    /** @param directory the driver's */
+    TaskEntry(Path directory, MachineView view) {
         this.directory = directory;
-        write(directory, VOLUMES_SCRIPT);
+        this.view = view.hiding(List.of(directory));
     }
 
-    static void write(Path directory, String script) throws IOException {
-        Path fresh = directory.resolve(script + ".new");
-        try (InputStream text = TaskEntry.class.getResourceAsStream(script)) {
-            if (text == null) {
-                throw new IOException("this build lacks " + script);
+    /** A command that can be started until it is closed. Close it once the command has announced its start. */
+    record Prepared(EntryCommand command, @Nullable MountNamespace mounts) implements AutoCloseable {
+        @Override
+        public void close() throws IOException {
+            if (mounts != null) {
+                mounts.close();
             }
-            Files.copy(text, fresh, StandardCopyOption.REPLACE_EXISTING);
         }
-        Files.move(fresh, directory.resolve(script), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Writes the file that the command of a run reads, and builds its mounts. */
+    Prepared prepare(TaskLaunch launch, Invocation how, TaskUser user, Isolation isolation, List<Path> groups)
+            throws IOException, DriverFault {
+        boolean hasMounts = isolation.hasOwnRoot() || !launch.mounts().isEmpty();
+        List<String> namespaces = new ArrayList<>(hasMounts ? List.of(MOUNTS) : List.of());
+        namespaces.addAll(isolation.namespaces());
+        Membership membership = new Membership(user.isOwn() ? "" : user.name(), namespaces, isolation.capabilities());
+        RunFiles run = new RunFiles(directory, launch.runId());
+        TaskEnvironment environment = new TaskEnvironment(run);
+        List<String> command = new ArrayList<>();
+        Resolution resolution = files -> {
+            command.addAll(Programs.resolved(how.command(), launch, files));
+            environment.write(
+                    membership, launch.directories().task().resolve(how.workDir()), variables(launch, user, files));
+        };
+
+        MountNamespace mounts = null;
+        if (isolation.hasOwnRoot()) {
+            mounts = MountNamespace.create(run.mounts(), ownRoot(launch, how, user, isolation, resolution));
+        } else {
+            user.checkAccess(launch.directories().task());
+            if (hasMounts) {
+                mounts = MountNamespace.create(run.mounts(), machineWithVolumes(launch, resolution));
+            } else {
+                resolution.run(Optional::of);
+            }
+        }
+
+        EntryScript script = new EntryScript(groups, environment, how.oomScoreAdj());
+        script.announceStart();
+        if (mounts != null) {
+            script.enterMounts(run.mounts());
+        }
+        if (isolation.hasOwnPids()) {
+            script.startInit();
+        }
+        List<String> words = new ArrayList<>();
+        if (!isolation.namespaces().isEmpty()) {
+            words.add(Programs.find("unshare", Programs.PATH).orElseThrow().toString());
+            isolation.namespaces().forEach(namespace -> words.add("--" + namespace));
+        }
+        words.addAll(script.words(user, isolation.capabilities(), command));
+        return new Prepared(new EntryCommand(words, isolation.hasOwnPids() ? 1 : 0), mounts);
+    }
+
+    /** The part of a start that depends on the files that the task will see. */
+    private interface Resolution {
+        void run(Programs.VisibleFiles files) throws IOException, DriverFault;
+    }
+
+    private MountNamespace.Mounting ownRoot(
+            TaskLaunch launch, Invocation how, TaskUser user, Isolation isolation, Resolution resolution)
+            throws IOException {
+        Path top = Files.createDirectories(directory.resolve("root"));
+        TaskRoot.prepareDirectories(launch.directories());
+        List<String> texts = new ArrayList<>(how.command());
+        texts.add(how.workDir());
+        return () -> {
+            try (MountTree tree = MountTree.empty(top)) {
+                new TaskRoot(tree, launch, view, user).build(isolation, texts);
+                resolution.run(path -> tree.find(path).map(MountTree.Place::file));
+                tree.pivot();
+            }
+        };
+    }
+
+    private static MountNamespace.Mounting machineWithVolumes(TaskLaunch launch, Resolution resolution) {
+        return () -> {
+            try (MountTree tree = MountTree.ofMachine()) {
+                VolumeMounts.mount(tree, launch, Map.of());
+                resolution.run(Optional::of);
+            }
+        };
+    }
+
+    /** Adds those that describe the user, unless the job sets them. A user without a home gets the task's directory. */
+    private static SortedMap<String, String> variables(TaskLaunch launch, TaskUser user, Programs.VisibleFiles files)
+            throws IOException {
+        boolean hasHome = user.home().startsWith("/")
+                && files.find(Path.of(user.home())).filter(Files::isDirectory).isPresent();
+        SortedMap<String, String> env = new TreeMap<>();
+        env.put("USER", user.name());
+        env.put("LOGNAME", user.name());
+        env.put("HOME", hasHome ? user.home() : launch.directories().task().toString());
+        env.putAll(launch.env());
+        return env;
     }
 
     /**
-     * Writes the files that the command of a run reads.
+     * Runs another command in the surroundings of a run, in a session of its own.
      *
-     * @param user empty = this process's
-     * @param inGroups control groups that it joins
+     * @param mainPid of the run's main process
      */
-    EntryCommand prepare(TaskLaunch launch, String user, List<Path> inGroups, List<String> command, Path workDir)
-            throws IOException, DriverFault {
-        RunFiles files = new RunFiles(directory, launch.runId());
-        files.writeEnvironment(user, TaskEnvironment.commands(workDir, launch.env()));
-        List<String> words = new ArrayList<>();
-        boolean hasVolumes = !launch.mounts().isEmpty();
-        if (hasVolumes) {
-            Files.writeString(files.volumes(), VolumeMounts.commands(launch));
-            words.addAll(List.of(
-                    "/bin/sh",
-                    directory.resolve(VOLUMES_SCRIPT).toString(),
-                    files.volumes().toString()));
-        }
-        words.addAll(List.of("/bin/sh", "-c", START, "task", user, groupList(inGroups)));
-        words.addAll(List.of(files.environment().toString(), hasVolumes ? "volumes" : ""));
-        words.addAll(command);
-        return new EntryCommand(words, 0);
-    }
-
-    /** Runs another command with the environment, user and groups of a run, in a session of its own. */
-    ExecSession exec(RunFiles files, List<Path> inGroups, ExecCommand command, ExecOutput output) throws DriverFault {
+    ExecSession exec(String runId, long mainPid, List<Path> groups, ExecCommand command, ExecOutput output)
+            throws DriverFault {
         try {
-            List<String> line = new ArrayList<>(List.of("setsid", "/bin/sh", "-c", EXEC, "exec", files.user()));
-            Optional<ProcessIdentity> process = Files.exists(files.volumes()) ? files.process() : Optional.empty();
-            line.addAll(List.of(
-                    groupList(inGroups),
-                    files.environment().toString(),
-                    process.map(task -> "/proc/" + task.pid() + "/ns/mnt").orElse("")));
-            line.addAll(command.hasTerminal() ? inTerminal(command.words()) : command.words());
+            TaskEnvironment environment = new TaskEnvironment(new RunFiles(directory, runId));
+            Membership membership = environment.membership();
+            EntryScript script = new EntryScript(groups, environment, 0);
+            for (String namespace : membership.namespaces()) {
+                String file = "/proc/" + mainPid + "/ns/" + namespace;
+                if (namespace.equals(MOUNTS)) {
+                    script.enterMounts(Path.of(file));
+                } else {
+                    script.enter(namespace, file);
+                }
+            }
+            List<String> line = new ArrayList<>(List.of("setsid"));
+            line.addAll(script.words(
+                    TaskUser.named(membership.user()),
+                    membership.capabilities(),
+                    command.hasTerminal() ? inTerminal(command.words()) : command.words()));
             return new ProcessExecSession(builder(line).start(), output);
         } catch (IOException e) {
             throw DriverFault.passing("the command could not be started: " + e);
@@ -125,14 +172,10 @@ final class TaskEntry {
     }
 
     /** A command with a plain environment: nothing of the client's reaches a task. */
-    ProcessBuilder builder(List<String> line) {
-        ProcessBuilder builder = new ProcessBuilder(line).directory(directory.toFile());
+    static ProcessBuilder builder(List<String> line) {
+        ProcessBuilder builder = new ProcessBuilder(line).directory(MountTree.ROOT.toFile());
         builder.environment().clear();
         builder.environment().put("PATH", Programs.PATH);
         return builder;
-    }
-
-    private static String groupList(List<Path> groups) {
-        return String.join(" ", groups.stream().map(Path::toString).toList());
     }
 }

@@ -1,21 +1,91 @@
 package dev.steppe.client.process;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * The shell commands that give a task its directory and environment. They reach the task's own shell through a file
- * that it inherits open: variables such as {@code LD_PRELOAD} must not act on the shim, which may have more rights.
+ * The file of shell commands that give a run its directory and environment. The task's own shell inherits it open:
+ * variables such as {@code LD_PRELOAD} must not act on the programs before it, which have more rights. Comments at its
+ * beginning record what another command needs to join the run.
  */
 final class TaskEnvironment {
     /** Variables that shells keep for themselves. */
     private static final Set<String> OF_SHELLS =
             Set.of("BASHOPTS", "EUID", "LINENO", "OPTIND", "PPID", "SHELLOPTS", "UID");
 
-    private TaskEnvironment() {}
+    private static final String USER = "# user ";
+    private static final String NAMESPACES = "# namespaces ";
+    private static final String CAPABILITIES = "# capabilities ";
 
-    static String commands(Path directory, Map<String, String> env) {
+    private final Path file;
+    private final Path volumes;
+
+    TaskEnvironment(RunFiles files) {
+        file = files.environment();
+        volumes = files.volumes();
+    }
+
+    /**
+     * Whom a run's processes belong to, and where they are.
+     *
+     * @param user empty = the client's
+     * @param namespaces the run's own, by their names in {@code /proc}
+     */
+    record Membership(String user, List<String> namespaces, List<String> capabilities) {}
+
+    Path file() {
+        return file;
+    }
+
+    void write(Membership membership, Path workDir, Map<String, String> env) throws IOException {
+        Path fresh = Files.createTempFile(file.getParent(), "environment", ".new");
+        Files.writeString(
+                fresh,
+                USER + membership.user() + "\n"
+                        + NAMESPACES + String.join(" ", membership.namespaces()) + "\n"
+                        + CAPABILITIES + String.join(" ", membership.capabilities()) + "\n"
+                        + commands(workDir, env));
+        allowReading(fresh);
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** The task's shell opens the file again through its descriptor. The private directory keeps others out. */
+    private static void allowReading(Path file) throws IOException {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    /** Also readies the file of an earlier release for the task's shell. */
+    Membership membership() throws IOException {
+        allowReading(file);
+        List<String> comments;
+        try (Stream<String> lines = Files.lines(file)) {
+            comments = lines.takeWhile(line -> line.startsWith("#")).toList();
+        }
+        return new Membership(
+                String.join(" ", words(comments, USER)),
+                Files.exists(volumes) ? List.of("mnt") : words(comments, NAMESPACES),
+                words(comments, CAPABILITIES));
+    }
+
+    private static List<String> words(List<String> comments, String label) {
+        List<String> words = new ArrayList<>();
+        for (String comment : comments) {
+            if (comment.startsWith(label) && comment.length() > label.length()) {
+                words.addAll(List.of(comment.substring(label.length()).split(" ", -1)));
+            }
+        }
+        return words;
+    }
+
+    private static String commands(Path directory, Map<String, String> env) {
         StringBuilder commands =
                 new StringBuilder("cd ").append(quoted(directory.toString())).append(" || exit 126\n");
         commands.append("unset OLDPWD\n");

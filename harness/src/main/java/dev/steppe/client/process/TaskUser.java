@@ -5,39 +5,70 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
-/** The user that runs a task. Only a client that is root can choose. */
-final class TaskUser {
+/**
+ * The user that runs a task. Only a client that is root can choose.
+ *
+ * @param groups the numbers of all its groups, the primary one first
+ */
+record TaskUser(String name, String uid, List<String> groups, String home) {
     private static final String DEFAULT = "nobody";
     private static final String ROOT_ID = "0";
+    private static final int PASSWD_UID_COLUMN = 2;
     private static final int PASSWD_HOME_COLUMN = 5;
-    private static final String OWN_ID = id("");
+    private static final int OWNER_MAY_ENTER = 0100;
+    private static final int GROUP_MAY_ENTER = 0010;
+    private static final int OTHERS_MAY_ENTER = 0001;
+    /** A look-up starts two programs, which costs more than the rest of a task's start. */
+    private static final long CACHE_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private TaskUser() {}
+    private static final Map<String, Cached> CACHE = new ConcurrentHashMap<>();
+    private static final TaskUser OWN = new TaskUser(
+            System.getProperty("user.name"), output("id", "-u"), List.of(), System.getProperty("user.home"));
+
+    private record Cached(TaskUser user, long readNs) {}
 
     static boolean isRoot() {
-        return OWN_ID.equals(ROOT_ID);
+        return OWN.uid.equals(ROOT_ID);
     }
 
-    /** What a driver that promises an own user and limits cannot do here; empty if nothing. */
-    static String restriction(String problemOfLimits) {
-        String sameUser = isRoot() ? "" : "tasks run as the client's user, because the client is not root";
-        return sameUser + (sameUser.isEmpty() || problemOfLimits.isEmpty() ? "" : "; ") + problemOfLimits;
+    /** The user with this name or number; the client's own if it is empty. */
+    static TaskUser named(String name) throws DriverFault {
+        if (name.isEmpty()) {
+            return OWN;
+        }
+        Cached cached = CACHE.compute(name, (key, known) -> {
+            boolean isFresh = known != null && System.nanoTime() - known.readNs() < CACHE_NS;
+            return isFresh
+                    ? known
+                    : lookUp(name)
+                            .map(user -> new Cached(user, System.nanoTime()))
+                            .orElse(null);
+        });
+        if (cached == null) {
+            throw DriverFault.lasting("this node has no user \"" + name + "\"");
+        }
+        return cached.user();
+    }
+
+    private static Optional<TaskUser> lookUp(String name) {
+        String[] entry = output("getent", "passwd", "--", name).split(":", -1);
+        String groups = entry.length > PASSWD_HOME_COLUMN ? output("id", "-G", "--", entry[0]) : "";
+        return groups.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new TaskUser(
+                        entry[0], entry[PASSWD_UID_COLUMN], List.of(groups.split(" ", -1)), entry[PASSWD_HOME_COLUMN]));
     }
 
     /** The user {@code wanted}, or {@code whenEmpty}; empty if that is the client's own. */
     static String of(String wanted, String whenEmpty) throws DriverFault {
         String user = wanted.isEmpty() ? whenEmpty : wanted;
-        if (user.isEmpty()) {
-            return "";
-        }
-        String id = id(user);
-        if (id.isEmpty()) {
-            throw DriverFault.lasting("this node has no user \"" + user + "\"");
-        }
-        if (id.equals(OWN_ID)) {
+        if (named(user).isOwn()) {
             return "";
         }
         if (!isRoot()) {
@@ -61,54 +92,46 @@ final class TaskUser {
                 "the driver " + driver + " runs nothing as root; name another user, or use the driver raw_exec");
     }
 
-    /** Refuses a task whose {@code user} could not enter a directory above its own; empty is the client's user. */
-    static void checkAccess(String user, Path taskDirectory) throws DriverFault, IOException {
-        if (user.isEmpty()) {
-            return;
-        }
-        Path real = taskDirectory.toRealPath();
-        for (int depth = 1; depth < real.getNameCount(); depth++) {
-            Path above = Path.of("/").resolve(real.subpath(0, depth));
-            if (!Files.getPosixFilePermissions(above).contains(PosixFilePermission.OTHERS_EXECUTE)
-                    && !canEnter(user, above)) {
-                throw DriverFault.lasting("the user \"" + user + "\" cannot enter " + above
-                        + ", which holds the task's directory: run chmod o+x on it, or move the client's data_dir");
+    /** Whether the client runs as this user. */
+    boolean isOwn() {
+        return uid.equals(OWN.uid);
+    }
+
+    /** The options of {@code setpriv} for the user's groups, and against gaining rights. */
+    List<String> groupOptions() {
+        return List.of("--regid=" + groups.get(0), "--groups=" + String.join(",", groups), "--no-new-privs");
+    }
+
+    /** The topmost directory above {@code directory} that the user may not enter. */
+    Optional<Path> closedAbove(Path directory) throws IOException {
+        for (int depth = 1; depth < directory.getNameCount() && !isOwn(); depth++) {
+            Path above = directory.getRoot().resolve(directory.subpath(0, depth));
+            Map<String, Object> attributes = Files.readAttributes(above, "unix:mode,uid,gid");
+            int needed = uid.equals(String.valueOf(attributes.get("uid")))
+                    ? OWNER_MAY_ENTER
+                    : groups.contains(String.valueOf(attributes.get("gid"))) ? GROUP_MAY_ENTER : OTHERS_MAY_ENTER;
+            if (attributes.get("mode") instanceof Integer mode && (mode & needed) == 0) {
+                return Optional.of(above);
             }
         }
+        return Optional.empty();
     }
 
-    /** The kernel decides: the user may be the owner, in the group, or in an access list. */
-    private static boolean canEnter(String user, Path directory) throws IOException {
-        String script =
-                "exec setpriv --reuid=\"$1\" --regid=\"$(id -g \"$1\")\" --init-groups sh -c 'cd \"$0\"' \"$2\"";
-        Process process = new ProcessBuilder("/bin/sh", "-c", script, "probe", user, directory.toString())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        return ProcessSignals.waitFor(process) == 0;
-    }
-
-    /**
-     * {@code USER}, {@code LOGNAME} and {@code HOME}. A user without a home, such as {@code nobody}, gets the task's
-     * directory.
-     *
-     * @param user empty = the client's
-     */
-    static Map<String, String> login(String user, Path taskDirectory) {
-        String name = System.getProperty("user.name");
-        String home = System.getProperty("user.home");
-        if (!user.isEmpty()) {
-            String[] entry = output("getent", "passwd", "--", user).split(":", -1);
-            boolean isFound = entry.length > PASSWD_HOME_COLUMN;
-            name = isFound ? entry[0] : user;
-            home = isFound ? entry[PASSWD_HOME_COLUMN] : "";
+    /** Refuses a task that sees the machine as it is, and could not enter a directory above its own. */
+    void checkAccess(Path taskDirectory) throws DriverFault, IOException {
+        Optional<Path> closed = closedAbove(taskDirectory.toRealPath());
+        if (closed.isPresent() && !canEnter(taskDirectory.resolve(".."))) {
+            throw DriverFault.lasting("the user \"" + name + "\" cannot enter " + closed.get()
+                    + ", which holds the task's directory: run chmod o+x on it, or move the client's data_dir");
         }
-        boolean hasHome = home.startsWith("/") && Files.isDirectory(Path.of(home));
-        return Map.of("USER", name, "LOGNAME", name, "HOME", hasHome ? home : taskDirectory.toString());
     }
 
-    /** The number of a user, of this process's if the name is empty; empty if there is no such user. */
-    private static String id(String user) {
-        return user.isEmpty() ? output("id", "-u") : output("id", "-u", "--", user);
+    /** The kernel decides, since an access list may allow what the mode does not. */
+    private boolean canEnter(Path directory) {
+        String script = "exec setpriv --reuid=" + uid + " " + String.join(" ", groupOptions())
+                + " sh -c 'cd \"$0\" && echo entered' \"$0\"";
+        return !output("/bin/sh", "-c", script, directory.normalize().toString())
+                .isEmpty();
     }
 
     /** What a command prints; empty if it fails. */

@@ -2,19 +2,20 @@ package dev.steppe.client.process;
 
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.files.MountCalls;
+import dev.steppe.client.process.MountTree.Content;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
-/** The volumes of a task as commands for {@code task-volumes.sh}, which mounts them where only the task sees them. */
+/** Mounts the volumes of a task where only the task sees them. */
 final class VolumeMounts {
-    private static final List<String> PROGRAMS = List.of("mount", "unshare", "nsenter");
-
     private VolumeMounts() {}
 
     /** Refuses what could never be mounted. Directories of the task may not be there yet. */
-    static void check(TaskLaunch launch) throws DriverFault {
+    static void check(TaskLaunch launch, Isolation isolation) throws DriverFault {
         if (launch.mounts().isEmpty()) {
             return;
         }
@@ -22,11 +23,9 @@ final class VolumeMounts {
             throw DriverFault.lasting("the task mounts volumes, but only a client that runs as root can do that;"
                     + " without it, use the driver docker");
         }
-        for (String program : PROGRAMS) {
-            if (Programs.find(program, Programs.PATH).isEmpty()) {
-                throw DriverFault.lasting("the task mounts volumes, but this node lacks the program " + program
-                        + "; install the packages mount and util-linux");
-            }
+        if (Programs.find("nsenter", Programs.PATH).isEmpty()) {
+            throw DriverFault.lasting(
+                    "the task mounts volumes, but this node lacks the program nsenter; install util-linux");
         }
         Path own = launch.directories().task();
         for (TaskLaunch.Mount mount : launch.mounts()) {
@@ -35,7 +34,7 @@ final class VolumeMounts {
                 throw DriverFault.lasting(
                         "a volume at " + mount.destination() + " would hide the task's own directory; choose another");
             }
-            if (!destination.startsWith(own) && !Files.exists(destination)) {
+            if (!isolation.hasOwnRoot() && !destination.startsWith(own) && !Files.exists(destination)) {
                 throw DriverFault.lasting("the task mounts a volume at " + mount.destination()
                         + ", which is not on this node: make it there, or name a path in the task's directory, such as"
                         + " local/data");
@@ -47,23 +46,28 @@ final class VolumeMounts {
         return launch.directories().task().resolve(mount.destination()).normalize();
     }
 
-    /** Shell commands, in which {@code $mount} stands for the program and its namespace. */
-    static String commands(TaskLaunch launch) throws IOException {
-        StringBuilder commands = new StringBuilder();
+    /** @param aliases pairs of paths at which the task sees one directory; a volume in it is mounted at both */
+    static void mount(MountTree tree, TaskLaunch launch, Map<Path, Path> aliases) throws IOException {
+        Map<Path, TaskLaunch.Mount> mounts = new TreeMap<>(); // parents first
         for (TaskLaunch.Mount mount : launch.mounts()) {
-            String destination = TaskEnvironment.quoted(
-                    destination(launch, mount).toRealPath().toString());
-            commands.append("$mount --bind ")
-                    .append(TaskEnvironment.quoted(mount.source().toString()))
-                    .append(' ')
-                    .append(destination)
-                    .append(" || exit 125\n");
+            Path written = destination(launch, mount);
+            Path destination = tree.find(written).map(MountTree.Place::path).orElse(written);
+            mounts.put(destination, mount);
+            aliases.forEach((first, second) -> {
+                if (destination.startsWith(second)) {
+                    mounts.put(first.resolve(second.relativize(destination)), mount);
+                } else if (tree.isIn(destination, first)) {
+                    mounts.put(second.resolve(first.relativize(destination)), mount);
+                }
+            });
+        }
+        for (Map.Entry<Path, TaskLaunch.Mount> entry : mounts.entrySet()) {
+            TaskLaunch.Mount mount = entry.getValue();
+            Content content = mount.isReadOnly() ? Content.OF_MACHINE : Content.OF_TASK;
+            MountTree.Place place = tree.bind(mount.source(), entry.getKey(), content);
             if (mount.isReadOnly()) {
-                commands.append("$mount -o remount,bind,ro ")
-                        .append(destination)
-                        .append(" || exit 125\n");
+                MountCalls.makeReadOnly(place.file());
             }
         }
-        return commands.toString();
     }
 }

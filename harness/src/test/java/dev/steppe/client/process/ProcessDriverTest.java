@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -69,14 +70,14 @@ final class ProcessDriverTest {
         Path script = Files.createFile(local.resolve("run.sh"));
         for (String name : List.of("run.sh", "local/run.sh", script.toString())) {
             Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rw-r-----"));
-            assertEquals(List.of(script.toString()), Programs.resolved(List.of(name), launch));
+            assertEquals(List.of(script.toString()), Programs.resolved(List.of(name), launch, Optional::of));
             assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(script)));
         }
         Path outside = Files.createFile(scratch.resolve("outside"));
         Files.createSymbolicLink(local.resolve("soft"), outside);
         Files.createLink(local.resolve("hard"), outside);
         for (String name : List.of(outside.toString(), "../outside", "soft", "hard")) {
-            assertThrows(DriverFault.class, () -> Programs.resolved(List.of(name), launch), name);
+            assertThrows(DriverFault.class, () -> Programs.resolved(List.of(name), launch, Optional::of), name);
         }
         assertFalse(Files.isExecutable(outside));
     }
