@@ -183,7 +183,7 @@ final class AllocationTable {
             forgotten.add(id);
             changed(runner);
         } else if (damaged.remove(id)) {
-            CompletableFuture<Void> unused = delete(id);
+            deleteForgotten(id);
         }
     }
 
@@ -259,7 +259,7 @@ final class AllocationTable {
         if (runner.isDead()) {
             disks.onEnded(runner);
             if (forgotten.remove(id)) {
-                CompletableFuture<Void> unused = delete(id);
+                deleteForgotten(id);
             }
             startFree();
         }
@@ -321,14 +321,24 @@ final class AllocationTable {
         damaged.remove(id);
         collector.remove(id);
         return directories.delete(directories.of(id).root()).thenRun(() -> {
-            try {
-                if (!runners.containsKey(id)) {
-                    store.delete(id.toString());
-                }
-            } catch (IOException e) {
-                LOG.log(Level.WARNING, "the record of allocation " + parts.publicId(id) + " cannot be deleted", e);
+            if (!runners.containsKey(id)) {
+                deleteRecord(id);
             }
         });
+    }
+
+    /** No later client may know it, so its record goes first. */
+    private void deleteForgotten(AllocationId id) {
+        deleteRecord(id);
+        CompletableFuture<Void> unused = delete(id);
+    }
+
+    private void deleteRecord(AllocationId id) {
+        try {
+            store.delete(id.toString());
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "the record of allocation " + parts.publicId(id) + " cannot be deleted", e);
+        }
     }
 
     private Map<Path, Long> openLogs() {
