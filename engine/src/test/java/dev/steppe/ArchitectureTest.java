@@ -63,10 +63,11 @@ final class ArchitectureTest {
                     rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
                     rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal
                     planner          | DETERMINISTIC | model.* capacity feasible rank rank.preempt rank.score reconcile state state.proposal state.table
+                    queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
                     region.spi       | API           | model.job model.rollout
                     region           | DETERMINISTIC | codec command model.config model.job model.rollout region.spi state
                     server.planning  | IO            | applier model.job raft.node.flight
-                    leader           | AGENT         | model.* access applier codec command feasible fsm gateway keyvalue planner raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
+                    leader           | AGENT         | model.* access applier codec command feasible fsm gateway keyvalue planner queue raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
                     multiregion      | DETERMINISTIC | model.* region.spi
                     server           | IO            | *
                     """);

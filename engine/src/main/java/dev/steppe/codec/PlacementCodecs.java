@@ -76,21 +76,30 @@ public final class PlacementCodecs {
                             DETAIL.take(in)))
             .rows();
 
+    /** Below level 2 the text in this place of a blockage is always empty. */
+    private static final String AGE_FOLLOWS = "since";
+
     /** The capacity changes that would wake a blocked evaluation; one byte if unknown. */
     static final ValueCodec<Blockage> BLOCKAGE = ValueCodec.<Blockage>of(
                     (one, out) -> {
                         CLASSES.put(one.classes(), out);
                         out.flag(one.escaped());
                         BasicCodecs.TEXTS.put(one.missing(), out);
-                        out.text(""); // The format has a place for the name of a quota, and quotas do not exist.
+                        boolean hasAge = !one.since().equals(Blockage.Since.UNKNOWN);
+                        out.text(hasAge ? AGE_FOLLOWS : "");
+                        if (hasAge) {
+                            out.var(one.since().evalId()).var(one.since().logTimeMs());
+                        }
                         BasicCodecs.RESOURCES.put(one.least(), out);
                     },
                     in -> {
                         SortedMap<String, Boolean> classes = CLASSES.take(in);
                         boolean escaped = in.flag();
                         List<String> missing = BasicCodecs.TEXTS.take(in);
-                        in.text();
-                        return new Blockage(classes, escaped, missing, BasicCodecs.RESOURCES.take(in));
+                        Blockage.Since since = in.text().equals(AGE_FOLLOWS)
+                                ? new Blockage.Since(in.var(), in.var())
+                                : Blockage.Since.UNKNOWN;
+                        return new Blockage(classes, escaped, missing, BasicCodecs.RESOURCES.take(in), since);
                     })
             .unless(Blockage.NONE);
 

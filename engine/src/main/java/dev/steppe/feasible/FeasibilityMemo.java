@@ -29,8 +29,11 @@ public final class FeasibilityMemo {
     private final List<FeasibilityCheck> checks;
     private @Nullable ConditionParser conditionParser;
 
-    /** {@code owner} is empty unless there are embedders' checks, which may read the whole job. */
-    private record Requirements(GroupRequirements ofGroup, List<Object> owner) {}
+    /**
+     * Equal for groups that can run on the same nodes, volumes and distinct constraints aside. {@code owner} is empty
+     * unless there are embedders' checks, which may read the whole job.
+     */
+    public record Requirements(GroupRequirements ofGroup, List<Object> owner) {}
 
     /** @param setsMax most sets of requirements to cache, 1 and up */
     public FeasibilityMemo(int setsMax) {
@@ -65,6 +68,11 @@ public final class FeasibilityMemo {
                 view, families, answersOf(job, group, ConditionParser.in(view::follows)), placementConstraints);
     }
 
+    /** What decides which nodes can run {@code group} of {@code job}. */
+    public Requirements requirements(Job job, TaskGroup group) {
+        return new Requirements(GroupRequirements.of(job, group), checks.isEmpty() ? List.of() : List.of(job, group));
+    }
+
     private FamilyAnswerCache answersOf(Job job, TaskGroup group, ConditionParser parser) {
         if (!parser.equals(conditionParser)) {
             clear();
@@ -74,8 +82,7 @@ public final class FeasibilityMemo {
         if (known != null) {
             return known;
         }
-        Requirements requirements =
-                new Requirements(GroupRequirements.of(job, group), checks.isEmpty() ? List.of() : List.of(job, group));
+        Requirements requirements = requirements(job, group);
         known = byRequirements.get(requirements);
         if (known == null) {
             if (byRequirements.size() >= setsMax) {

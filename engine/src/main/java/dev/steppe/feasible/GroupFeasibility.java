@@ -65,6 +65,12 @@ public final class GroupFeasibility {
                 && placementConstraints.admit(row);
     }
 
+    /** Whether the node can run the group if volumes and distinct constraints allow it. */
+    public boolean meetsRequirements(int nodeOrdinal) {
+        int known = cache.known(families.known(nodeOrdinal, fleet));
+        return (known == FamilyAnswerCache.UNKNOWN ? unmet(view.nodeAt(nodeOrdinal)) : known) == FamilyAnswerCache.MET;
+    }
+
     /** The first class from {@code nodeClass} on that is not known to be infeasible. */
     public int nextClass(int nodeClass) {
         return cache.nextClass(nodeClass);
@@ -130,7 +136,7 @@ public final class GroupFeasibility {
 
     /**
      * Whether results may differ within a class, so that a change of any node may help a blocked evaluation
-     * ({@code engine/docs/blocked-evaluations.md#what-is-recorded}).
+     * ({@code engine/docs/queue.md#blocked-evaluations}).
      */
     public boolean escapes() {
         return cache.conditions().jobEscapes() || cache.conditions().groupEscapes();

@@ -13,7 +13,7 @@ import java.util.List;
  * Everything that {@link GroupConditions} reads of a job and its group, without the checks of embedders: groups with
  * equal requirements can run on the same nodes.
  */
-record GroupRequirements(
+public record GroupRequirements(
         List<String> datacenters,
         String pool,
         List<Constraint> ofJob,
@@ -21,7 +21,8 @@ record GroupRequirements(
         List<OfTask> tasks,
         NetworkAsk network,
         boolean needsPlugins) {
-    record OfTask(String driver, List<Constraint> constraints, List<DeviceAsk> devices) {}
+    /** What a task requires. */
+    public record OfTask(String driver, List<Constraint> constraints, List<DeviceAsk> devices) {}
 
     static GroupRequirements of(Job job, TaskGroup group) {
         List<OfTask> tasks = new ArrayList<>(group.tasks().size());

@@ -38,7 +38,12 @@ public final class PlacementConstraints {
     /** Whether the group has any such requirement. Reads only the job specification. */
     public static boolean matter(Job job, TaskGroup group) {
         List<VolumeAsk> asks = group.needs().volumes();
-        return !asks.isEmpty() || isAboutSiblings(job.constraints()) || isAboutSiblings(group.constraints());
+        return !asks.isEmpty() || isAboutSiblings(job, group);
+    }
+
+    /** Whether the group has {@code distinct_hosts} or {@code distinct_property}. */
+    public static boolean isAboutSiblings(Job job, TaskGroup group) {
+        return isAboutSiblings(job.constraints()) || isAboutSiblings(group.constraints());
     }
 
     private static boolean isAboutSiblings(List<Constraint> constraints) {

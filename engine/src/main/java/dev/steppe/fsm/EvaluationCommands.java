@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
@@ -67,19 +68,35 @@ final class EvaluationCommands {
     /** An evaluation that stays blocked keeps its row; one that ends may be followed by a new blocked evaluation. */
     private static void conclude(EntryTx entry, Evaluation evaluation, Conclusion conclusion) {
         Waiting waiting = conclusion.waiting();
+        boolean waits = conclusion.status() == Evaluation.Status.BLOCKED || waiting.trigger() != null;
+        Blockage blockage = waiting.blockage().withSince(waits ? since(entry, evaluation) : Blockage.Since.UNKNOWN);
         Evaluation answered = evaluation.withStatus(
                 conclusion.status(), conclusion.snapshotIndex(), failures(conclusion), entry.index());
         entry.state()
                 .putEvaluation(
                         conclusion.status() == Evaluation.Status.BLOCKED
-                                ? answered.withBlockage(waiting.blockage(), waiting.nodeId())
+                                ? answered.withBlockage(blockage, waiting.nodeId())
                                 : answered.withBlockage(Blockage.NONE, evaluation.nodeId()));
         Evaluation.Trigger trigger = waiting.trigger();
         if (trigger != null && conclusion.status().isTerminal()) {
             EntryTx.EvaluationRequest request = new EntryTx.EvaluationRequest(
                     evaluation.job(), evaluation.type(), evaluation.priority(), trigger, waiting.nodeId());
-            entry.block(request, waiting.blockage(), conclusion.snapshotIndex(), conclusion.failures());
+            entry.block(request, blockage, conclusion.snapshotIndex(), conclusion.failures());
         }
+    }
+
+    /** A job that waits already keeps its age; otherwise it begins to wait with {@code answered}. */
+    private static Blockage.Since since(EntryTx entry, Evaluation answered) {
+        if (!entry.state().follows(ApplyRule.WAITING_JOBS_KEEP_THEIR_AGE)) {
+            return Blockage.Since.UNKNOWN;
+        }
+        for (Evaluation other : entry.state().evaluationsOfJob(answered.job())) {
+            if (other.status() == Evaluation.Status.BLOCKED) {
+                Blockage.Since since = other.blockage().since();
+                return since.equals(Blockage.Since.UNKNOWN) ? new Blockage.Since(other.id(), entry.nowMs()) : since;
+            }
+        }
+        return new Blockage.Since(answered.id(), entry.nowMs());
     }
 
     private static List<GroupFailure> failures(Conclusion conclusion) {

@@ -51,6 +51,9 @@ public final class Tables {
             ScalingHistory.TABLE,
             AutopilotConfig.TABLE,
             SCHEDULER_CONFIGURED,
+            QueueSettings.OF_REGION,
+            QueueSettings.OF_POOLS,
+            QueueSettings.WEIGHTS,
             SERVER_ADDRESSES,
             TASK_STATES);
 

@@ -1,14 +1,18 @@
 package dev.steppe.leader;
 
+import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.leader.TrackedEvaluation.Phase;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.planner.Claims;
+import dev.steppe.queue.JobQueue;
+import dev.steppe.queue.QueueView;
+import dev.steppe.state.StateView;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Three things always hold. At most one evaluation of a job is leased at a time: the next one follows only after an
  * answer in the log, or after the lease has expired. If several evaluations of a job wait, the one with the highest
  * priority, and among equals the newest, comes next and the others are cancelled, because each evaluation covers the
- * whole job. No wake-up is lost: an evaluation that becomes blocked on a view older than the last entry that freed
- * capacity is leased again at once, in whichever order the two changes are seen.
+ * whole job. A blocked evaluation is leased only when the {@link JobQueue} wakes it.
  *
- * <p>The only acknowledgement is the evaluation's row: {@link #observe} of a terminal or newly blocked row ends the
- * lease. A conclusion that never reached the log therefore never counts.
+ * <p>The only acknowledgement is the evaluation's row: a terminal or newly blocked row ends the lease. A conclusion
+ * that never reached the log therefore never counts. The exception is a woken evaluation that finds no node again,
+ * whose row says that already.
  *
- * <p>See {@code engine/docs/evaluations.md}, Queue order, and Evaluations and plans.
+ * <p>See {@code engine/docs/evaluations.md}, Order of planning, and {@code engine/docs/queue.md}.
  */
 public final class EvalBroker {
     private final BrokerConfig config;
@@ -34,37 +38,49 @@ public final class EvalBroker {
     private final Map<JobKey, JobEvaluations> jobs = new HashMap<>(); // look-up only, never iterated
     private final TreeSet<TrackedEvaluation> ready = new TreeSet<>(TrackedEvaluation.READY_ORDER);
     private final TreeSet<TrackedEvaluation> timers = new TreeSet<>(TrackedEvaluation.TIMER_ORDER);
-    private final TreeMap<Long, TrackedEvaluation> blocked = new TreeMap<>();
-    private final CapacityHistory capacities = new CapacityHistory();
+    private final JobQueue queue = new JobQueue(this::wake);
     private long resetIndex;
     private long lastToken;
 
-    /** An empty broker; {@link #reset} it when leadership is gained. */
+    /** An empty broker, which does nothing until it is told to {@link #lead}. */
     public EvalBroker(BrokerConfig config, BrokerOutput output) {
         this.config = config;
         this.output = output;
     }
 
-    /**
-     * Forgets everything and starts from a view at {@code viewIndex}; the caller then passes the view's open
-     * evaluations to {@link #observe}. Every blocked evaluation is leased once, as the capacity freed under the last
-     * leader is not known here.
-     */
-    public void reset(long viewIndex) {
+    /** Forgets everything and starts from the open evaluations of {@code view}. */
+    public void lead(StateView view, long nowMs) {
+        follow();
+        resetIndex = view.index();
+        queue.reset(view);
+        view.forEachOpenEvaluation(row -> observe(row, nowMs));
+    }
+
+    /** Forgets everything. */
+    public void follow() {
         byId.clear();
         jobs.clear();
         ready.clear();
         timers.clear();
-        blocked.clear();
-        capacities.reset(viewIndex);
-        resetIndex = viewIndex;
+        queue.reset(null);
+    }
+
+    /** Follows the view that comes directly after the last one. */
+    public void onView(StateView view, long nowMs) {
+        queue.onView(view);
+        for (long evalId : view.journal().evaluations()) {
+            Evaluation row = view.evaluation(evalId);
+            if (row != null) {
+                observe(row, nowMs);
+            }
+        }
     }
 
     /**
      * An evaluation was created or changed; the rows of one evaluation must come in the order of the log. A terminal
      * row, or one that became BLOCKED, ends the lease and lets the next evaluation of the job follow.
      */
-    public void observe(Evaluation row, long nowMs) {
+    void observe(Evaluation row, long nowMs) {
         TrackedEvaluation known = byId.get(row.id());
         if (known == null) {
             if (!row.status().isTerminal()) {
@@ -79,28 +95,39 @@ public final class EvalBroker {
         } else if (known.isAnsweredBy(row)) {
             remove(known, job);
             known.row = row;
-            known.deliveryCount = 0;
-            block(known, job, nowMs);
-            enqueueNext(job, nowMs);
+            blockAgain(known, job, nowMs);
         } else {
             replaceRow(known, row);
         }
     }
 
     /**
-     * Capacity became free in the view at {@code index}. Wakes evaluations that were blocked on an older view and could
-     * use it; see {@code engine/docs/blocked-evaluations.md}, What wakes it.
+     * Wakes the blocked evaluations that get free capacity. Call it before {@link #lease}.
+     *
+     * @return what planners must work on from now on; null = on the newest view, as no job waits
      */
-    public void capacityAppeared(FreedCapacity freedCapacity, long index, long nowMs) {
-        if (freedCapacity.isNone() || index <= resetIndex) {
-            return;
+    public @Nullable QueueView dispatch(long nowMs) {
+        return queue.dispatch(nowMs);
+    }
+
+    /**
+     * A planner has answered. Returns whether its conclusion must be written to the log: not if {@code token} no longer
+     * holds the lease, nor if a blocked evaluation just stays blocked.
+     *
+     * @param failedUnder the claims of the planner's last attempt; null if it submitted placements
+     */
+    public boolean answer(Conclusion conclusion, long token, @Nullable Claims failedUnder, long nowMs) {
+        TrackedEvaluation leased = leased(conclusion.evalId(), token);
+        if (leased == null) {
+            return false;
         }
-        capacities.add(freedCapacity, index, nowMs);
-        for (TrackedEvaluation tracked : List.copyOf(blocked.values())) {
-            if (tracked.row.snapshotIndex() < index && freedCapacity.canUnblock(tracked.row)) {
-                wake(tracked, evaluationsOf(tracked.row.job()));
-            }
+        leased.failedUnder = failedUnder;
+        if (failedUnder != null && leased.isRepeatedBy(conclusion)) {
+            blockAgain(leased, evaluationsOf(leased.row.job()), nowMs);
+            return false;
         }
+        arm(leased, nowMs + config.leaseMs());
+        return true;
     }
 
     /** Leases the next evaluation from {@code nowMs} on; null if none is ready. */
@@ -114,12 +141,10 @@ public final class EvalBroker {
         next.deliveryCount++;
         next.token = ++lastToken;
         arm(next, nowMs + config.leaseMs());
-        // A woken evaluation must see the capacity that woke it, otherwise it would block again on the old view.
-        long seen = next.row.status() == Status.BLOCKED ? capacities.lastIndex() : 0;
         // The last leader may have cancelled newer evaluations in favour of this one: the view must contain the changes
         // that caused them.
         long waitIndex = Math.max(job.waitIndex, resetIndex);
-        return new Lease(next.row, next.token, Math.max(waitIndex, seen), next.timerMs);
+        return new Lease(next.row, next.token, waitIndex, next.timerMs, queue.positionOf(next.row));
     }
 
     /** Restarts the time of a lease; false if {@code token} no longer holds it. */
@@ -153,7 +178,7 @@ public final class EvalBroker {
                 case LEASED -> scheduleRedelivery(due, nowMs);
                 case REDELIVERY -> offer(due);
                 case CONCLUDED -> request(due, due.requested, nowMs);
-                case BLOCKED -> wake(due, evaluationsOf(due.row.job()));
+                case BLOCKED -> wake(due.row.id());
                 default -> enqueue(due, evaluationsOf(due.row.job()));
             }
         }
@@ -169,9 +194,14 @@ public final class EvalBroker {
         return ready.size();
     }
 
-    /** Number of blocked evaluations. */
+    /** Number of jobs in the queue, woken or not. */
     int blockedCount() {
-        return blocked.size();
+        return queue.size();
+    }
+
+    /** See {@link JobQueue#visitedCount}. */
+    public long queueVisitedCount() {
+        return queue.visitedCount();
     }
 
     /** Number of open evaluations, in any phase. */
@@ -207,6 +237,7 @@ public final class EvalBroker {
     private void offer(TrackedEvaluation tracked) {
         tracked.phase = Phase.READY;
         ready.add(tracked);
+        queue.onArrival(tracked.row.priority());
     }
 
     /**
@@ -216,6 +247,7 @@ public final class EvalBroker {
     private void scheduleRedelivery(TrackedEvaluation tracked, long nowMs) {
         timers.remove(tracked);
         if (tracked.deliveryCount >= config.deliveriesMax()) {
+            unblock(evaluationsOf(tracked.row.job()), tracked);
             request(tracked, Status.FAILED, nowMs);
             output.followUp(
                     tracked.row.job(), Trigger.FAILED_FOLLOW_UP, nowMs + config.followUpWaitMs(tracked.row.id()));
@@ -225,33 +257,48 @@ public final class EvalBroker {
         arm(tracked, nowMs + config.redeliveryAfterMs(tracked.deliveryCount));
     }
 
+    private void blockAgain(TrackedEvaluation tracked, JobEvaluations job, long nowMs) {
+        remove(tracked, job);
+        tracked.deliveryCount = 0;
+        block(tracked, job, nowMs);
+        enqueueNext(job, nowMs);
+    }
+
     private void block(TrackedEvaluation tracked, JobEvaluations job, long nowMs) {
-        cancelBlocked(job, tracked.row, nowMs);
-        if (job.blocked != null) {
+        if (job.blocked != tracked) {
+            cancelBlocked(job, tracked.row, nowMs);
+        }
+        if (job.blocked != null && job.blocked != tracked) {
             // The remaining blocked evaluation saw a newer view.
             request(tracked, Status.CANCELED, nowMs);
             return;
         }
         tracked.phase = Phase.BLOCKED;
         job.blocked = tracked;
-        blocked.put(tracked.row.id(), tracked);
-        if (capacities.hasFreedSince(tracked.row)) {
-            wake(tracked, job);
-        } else if (tracked.row.trigger() == Trigger.MAX_PLAN_ATTEMPTS) {
+        job.isWakePending = false;
+        queue.add(tracked.row, tracked.failedUnder, nowMs);
+        tracked.failedUnder = null;
+        if (tracked.row.trigger() == Trigger.MAX_PLAN_ATTEMPTS) {
             // Its plans were rejected by races: it is retried without new capacity.
             arm(tracked, nowMs + config.retryMs());
         }
     }
 
-    private void wake(TrackedEvaluation tracked, JobEvaluations job) {
+    /** Lets a blocked evaluation be leased, behind the pending evaluations of its job. */
+    void wake(long evalId) {
+        TrackedEvaluation tracked = Objects.requireNonNull(byId.get(evalId));
+        JobEvaluations job = evaluationsOf(tracked.row.job());
         timers.remove(tracked);
-        blocked.remove(tracked.row.id());
-        job.blocked = null;
-        enqueue(tracked, job);
+        job.waitIndex = Math.max(job.waitIndex, queue.woken(tracked.row.job()));
+        job.isWakePending = job.holder != null;
+        if (job.holder == null) {
+            enqueue(tracked, job);
+        }
     }
 
     private void conclude(TrackedEvaluation known, Evaluation row, JobEvaluations job, long nowMs) {
         remove(known, job);
+        unblock(job, known);
         byId.remove(row.id());
         job.trackedCount--;
         // An evaluation with placement failures leaves them to the blocked evaluation that it created.
@@ -268,10 +315,18 @@ public final class EvalBroker {
     private void cancelBlocked(JobEvaluations job, Evaluation answer, long nowMs) {
         TrackedEvaluation tracked = job.blocked;
         if (tracked != null && tracked.row.snapshotIndex() <= answer.snapshotIndex()) {
-            job.blocked = null;
-            timers.remove(tracked);
-            blocked.remove(tracked.row.id());
+            remove(tracked, job);
+            unblock(job, tracked);
             request(tracked, Status.CANCELED, nowMs);
+            enqueueNext(job, nowMs);
+        }
+    }
+
+    private void unblock(JobEvaluations job, TrackedEvaluation tracked) {
+        if (job.blocked == tracked) {
+            job.blocked = null;
+            job.isWakePending = false;
+            queue.remove(tracked.row.job());
         }
     }
 
@@ -286,7 +341,13 @@ public final class EvalBroker {
     }
 
     private void enqueueNext(JobEvaluations job, long nowMs) {
-        if (job.holder != null || job.waiting.isEmpty()) {
+        if (job.holder != null) {
+            return;
+        }
+        if (job.waiting.isEmpty()) {
+            if (job.isWakePending) {
+                wake(Objects.requireNonNull(job.blocked).row.id());
+            }
             return;
         }
         TrackedEvaluation next = job.waiting.first();
@@ -299,15 +360,11 @@ public final class EvalBroker {
         enqueue(next, job);
     }
 
-    /** Removes an evaluation from every queue; its job is free afterwards if it held it. */
+    /** Takes an evaluation out of the order of planning; its job is free afterwards if it held it. */
     private void remove(TrackedEvaluation tracked, JobEvaluations job) {
         timers.remove(tracked);
         ready.remove(tracked);
         job.waiting.remove(tracked);
-        if (job.blocked == tracked) {
-            job.blocked = null;
-        }
-        blocked.remove(tracked.row.id());
         if (job.holder == tracked) {
             job.holder = null;
         }

@@ -20,7 +20,10 @@ final class JobEvaluations {
 
     final TreeSet<TrackedEvaluation> waiting = new TreeSet<>(TrackedEvaluation.WAITING_ORDER);
 
-    /** The job's only blocked evaluation: of two, the one planned on the newer view. */
+    /** The job's only blocked evaluation: of two, the one planned on the newer view. It may be the holder. */
     @Nullable
     TrackedEvaluation blocked;
+
+    /** Whether the blocked evaluation was woken, and waits until the job is free. */
+    boolean isWakePending;
 }

@@ -41,6 +41,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final Proposals proposals;
     private final FederationTasks federation;
     private final LevelUpgrade levelUpgrade;
+    private final NewRegionSettings newRegion;
     private final LeaderTasks leaderTasks;
     private final RequestHandler handler;
     private final SettledJobs settled = new SettledJobs();
@@ -90,6 +91,7 @@ public final class LeaderAgent implements WakeableAgent {
         proposals = parts.proposals();
         federation = parts.federation();
         levelUpgrade = new LevelUpgrade(raft, proposals);
+        newRegion = new NewRegionSettings(proposals);
         leaderTasks = parts.leaderTasks();
         handler = parts.handler();
         group = new GroupRequests(raft, inbox);
@@ -171,6 +173,7 @@ public final class LeaderAgent implements WakeableAgent {
         if (namespaces != null) {
             namespaces.lead(seen, levelUpgrade.level(), raft.logTimeMs());
         }
+        newRegion.lead(seen, levelUpgrade.level());
         autopilot.lead(raft.logTimeMs());
         leaderTasks.lead(term, seen, raft.logTimeMs());
         federation.lead(term, seen);
@@ -280,6 +283,7 @@ public final class LeaderAgent implements WakeableAgent {
             workCount += levelUpgrade.doWork(raft.logTimeMs());
             workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.logTimeMs());
             workCount += namespaces == null ? 0 : namespaces.doWork(seen, levelUpgrade.level(), raft.logTimeMs());
+            workCount += newRegion.doWork(levelUpgrade.level());
             workCount += autopilot.doWork(seen, raft.logTimeMs());
             workCount += leaderTasks.doWork(raft.logTimeMs());
             leaderTasks.expireNodes(handledUntilMs);

@@ -6,6 +6,7 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.LinkEvent;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.planner.Claims;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.spi.RolloutIntent;
 import dev.steppe.state.StateView;
@@ -84,12 +85,18 @@ public sealed interface LeaderMessage {
         }
     }
 
-    /** The planner has finished its lease of {@code term}; {@code conclusion} is null if it has no answer. */
+    /**
+     * The planner has finished its lease of {@code term}.
+     *
+     * @param conclusion null if it has no answer
+     * @param failedUnder the claims of its last attempt; null if it submitted placements
+     */
     record LeaseFinished(
             PlannerAgent planner,
             Lease lease,
             long term,
-            @Nullable Conclusion conclusion) implements Internal {
+            @Nullable Conclusion conclusion,
+            @Nullable Claims failedUnder) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.tasks().onFinished(this);
@@ -97,7 +104,12 @@ public sealed interface LeaderMessage {
     }
 
     /** Planning threw an exception: another planner may try, and {@code conclusion} holds if that fails too. */
-    record LeaseFailed(PlannerAgent planner, Lease lease, long term, Conclusion conclusion) implements Internal {
+    record LeaseFailed(
+            PlannerAgent planner,
+            Lease lease,
+            long term,
+            Conclusion conclusion,
+            @Nullable Claims failedUnder) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.tasks().onFailed(this);

@@ -4,10 +4,13 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.Claims;
+import dev.steppe.queue.QueueView;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -40,6 +43,7 @@ public final class LeaderTasks {
     private final Set<Long> failedOnce = new HashSet<>();
 
     private @Nullable StateView view;
+    private @Nullable QueueView shown;
     private long term;
     private long nowMs;
 
@@ -90,8 +94,7 @@ public final class LeaderTasks {
     void rebuild(StateView newView) {
         view = newView;
         failedOnce.clear();
-        broker.reset(newView.index());
-        newView.forEachOpenEvaluation(evaluation -> broker.observe(evaluation, nowMs));
+        broker.lead(newView, nowMs);
         if (heartbeats != null) {
             heartbeats.published(newView, nowMs);
         }
@@ -110,24 +113,21 @@ public final class LeaderTasks {
         if (heartbeats != null) {
             heartbeats.stop();
         }
-        broker.reset(0);
+        broker.follow();
+        show(null);
         conclusions.clear();
         followUps.clear();
     }
 
     void onView(StateView newView) {
-        for (long evalId : newView.journal().evaluations()) {
-            Evaluation evaluation = newView.evaluation(evalId);
-            if (evaluation != null) {
-                broker.observe(evaluation, nowMs);
+        broker.onView(newView, nowMs);
+        if (!failedOnce.isEmpty()) {
+            for (long evalId : newView.journal().evaluations()) {
+                Evaluation evaluation = newView.evaluation(evalId);
+                if (evaluation == null || evaluation.status() != Evaluation.Status.PENDING) {
+                    failedOnce.remove(evalId);
+                }
             }
-            if (evaluation == null || evaluation.status() != Evaluation.Status.PENDING) {
-                failedOnce.remove(evalId);
-            }
-        }
-        StateView before = view;
-        if (before != null) {
-            broker.capacityAppeared(CapacityChanges.between(before, newView), newView.index(), nowMs);
         }
         view = newView;
         deployments.published(newView, nowMs, proposer);
@@ -208,7 +208,18 @@ public final class LeaderTasks {
         if (nowMs >= garbageCollector.nextDeadlineMs()) {
             garbageCollector.onTime(nowMs, proposer);
         }
+        show(broker.dispatch(nowMs));
         return grantLeases() + flush();
+    }
+
+    /** Planners must know of a claim before they get a lease that it concerns. */
+    @SuppressWarnings("ReferenceEquality") // The queue returns the same object while nothing changes.
+    private void show(@Nullable QueueView newView) {
+        if (newView != shown) {
+            shown = newView;
+            Optional<QueueView> value = Optional.ofNullable(newView);
+            planners.forEach(planner -> planner.show(value));
+        }
     }
 
     private int grantLeases() {
@@ -270,10 +281,15 @@ public final class LeaderTasks {
     }
 
     void onFinished(LeaderMessage.LeaseFinished end) {
-        finish(end.planner(), end.lease(), end.term(), end.conclusion());
+        finish(end.planner(), end.lease(), end.term(), end.conclusion(), end.failedUnder());
     }
 
-    private void finish(PlannerAgent planner, Lease lease, long leaseTerm, @Nullable Conclusion conclusion) {
+    private void finish(
+            PlannerAgent planner,
+            Lease lease,
+            long leaseTerm,
+            @Nullable Conclusion conclusion,
+            @Nullable Claims failedUnder) {
         if (leaseTerm != term) {
             return; // That leadership has ended; all leases were reset when this one began.
         }
@@ -282,7 +298,7 @@ public final class LeaderTasks {
         long evalId = lease.evaluation().id();
         if (conclusion == null) {
             broker.nack(evalId, lease.token(), nowMs);
-        } else if (broker.extend(evalId, lease.token(), nowMs)) {
+        } else if (broker.answer(conclusion, lease.token(), failedUnder, nowMs)) {
             conclusions.add(conclusion);
         }
     }
@@ -291,7 +307,12 @@ public final class LeaderTasks {
     void onFailed(LeaderMessage.LeaseFailed failure) {
         boolean isFirst = failure.term() == term
                 && failedOnce.add(failure.lease().evaluation().id());
-        finish(failure.planner(), failure.lease(), failure.term(), isFirst ? null : failure.conclusion());
+        finish(
+                failure.planner(),
+                failure.lease(),
+                failure.term(),
+                isFirst ? null : failure.conclusion(),
+                failure.failedUnder());
     }
 
     private int flush() {

@@ -1,6 +1,8 @@
 package dev.steppe.leader;
 
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.QueuePosition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One evaluation leased to one planner for a limited time.
@@ -9,5 +11,16 @@ import dev.steppe.model.placement.Evaluation;
  * @param token identifies this delivery; a token of an earlier one is refused
  * @param waitIndex the planner needs a view at or above this, which contains the effects of the job's last plan
  * @param expiresAtMs log time at which another planner may get the evaluation, unless extended
+ * @param waitingAs the position of the job in the queue; null if it does not wait
  */
-public record Lease(Evaluation evaluation, long token, long waitIndex, long expiresAtMs) {}
+public record Lease(
+        Evaluation evaluation,
+        long token,
+        long waitIndex,
+        long expiresAtMs,
+        @Nullable QueuePosition waitingAs) {
+    /** The position from which the job competes for claimed nodes. */
+    public QueuePosition position() {
+        return waitingAs == null ? QueuePosition.of(evaluation) : waitingAs;
+    }
+}

@@ -4,10 +4,12 @@ import dev.steppe.applier.PlanAnswer;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.planner.Claims;
 import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.Planner;
+import dev.steppe.queue.QueueView;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeableAgent;
@@ -16,6 +18,7 @@ import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +52,12 @@ public final class PlannerAgent implements WakeableAgent {
     /** Leases that wait for the answer to their plan. */
     private final ArrayDeque<Work> submitted = new ArrayDeque<>();
 
+    /** Written by the leader agent; empty while no job waits. */
+    private final Published<Optional<QueueView>> queueView = new Published<>(Optional.empty());
+
     private Planner planner;
+    /** The newest view that the planner has planned on. */
+    private long plannedIndex;
     /** Of the views that the planner has seen; a restore changes it. */
     private long indexShift;
 
@@ -63,6 +71,10 @@ public final class PlannerAgent implements WakeableAgent {
         private @Nullable Step step;
         private boolean isContinued;
         private boolean hasFailed;
+        /** The claims of the last attempt. */
+        private Claims claims = Claims.NONE;
+        /** Whether a plan with placements was submitted. */
+        private boolean hasPlaced;
         /** Whether the entry with the plan has concluded the evaluation. */
         private boolean isConcluded;
 
@@ -113,6 +125,11 @@ public final class PlannerAgent implements WakeableAgent {
         return inbox.offer(message);
     }
 
+    /** Sets what the planner works on from now on. On the leader agent. */
+    void show(Optional<QueueView> newView) {
+        queueView.publish(newView);
+    }
+
     /** The progress of its leases, which the leader agent drains. No other planner writes there. */
     Mailbox<LeaderMessage.Internal> toLeader() {
         return toLeader;
@@ -140,6 +157,7 @@ public final class PlannerAgent implements WakeableAgent {
         forgetAll();
         planner = planner.renewed();
         indexShift = view.shift().index();
+        plannedIndex = 0;
         return true;
     }
 
@@ -193,16 +211,23 @@ public final class PlannerAgent implements WakeableAgent {
      * {@code engine/docs/evaluations.md}, Leases.
      */
     private @Nullable Step plan(Work work) {
-        StateView view = published.get();
-        if (renewAfterRestore(view)) {
+        StateView newest = published.get();
+        if (renewAfterRestore(newest)) {
             return work.step; // The lease has ended with its term.
         }
+        QueueView ofQueue = queueView.get().orElse(null);
+        StateView view = ofQueue == null ? newest : ofQueue.view();
+        if (view.index() < plannedIndex || view.shift().index() != indexShift) {
+            return work.step; // The queue has not caught up yet.
+        }
+        plannedIndex = view.index();
+        work.claims = ofQueue == null ? Claims.NONE : ofQueue.claims();
         try {
             if (!work.run.isNewEnough(view) || planner.rowsInFlight(view) >= ROWS_IN_FLIGHT_MAX) {
                 return work.step;
             }
             watch.reached(ServerWatch.Station.SIGHTED, work.run.evaluation().job());
-            Step step = work.run.plan(view);
+            Step step = ofQueue == null ? work.run.plan(view) : work.run.plan(view, work.claims, work.lease.position());
             if (!(step instanceof Step.Await)) {
                 watch.reached(ServerWatch.Station.PLANNED, work.run.evaluation().job());
             }
@@ -227,6 +252,7 @@ public final class PlannerAgent implements WakeableAgent {
             toLeader.offer(new LeaderMessage.LeaseContinued(this, term));
         }
         work.isContinued = true;
+        work.hasPlaced |= !submit.plan().places().isEmpty();
         return 1;
     }
 
@@ -289,8 +315,9 @@ public final class PlannerAgent implements WakeableAgent {
                 ? new Conclusion(
                         work.lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting())
                 : null;
+        Claims failedUnder = work.hasPlaced ? null : work.claims;
         return (conclusion != null && work.hasFailed)
-                ? new LeaderMessage.LeaseFailed(this, work.lease, term, conclusion)
-                : new LeaderMessage.LeaseFinished(this, work.lease, term, conclusion);
+                ? new LeaderMessage.LeaseFailed(this, work.lease, term, conclusion, failedUnder)
+                : new LeaderMessage.LeaseFinished(this, work.lease, term, conclusion, failedUnder);
     }
 }

@@ -1,7 +1,11 @@
 package dev.steppe.leader;
 
+import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.Claims;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /** One open evaluation in the broker. Owned by {@link EvalBroker}. */
 final class TrackedEvaluation {
@@ -20,7 +24,7 @@ final class TrackedEvaluation {
         LEASED,
         /** Returned without an answer, leased again after a delay. */
         REDELIVERY,
-        /** Waits for free capacity. */
+        /** Waits in the queue for capacity. */
         BLOCKED,
         /** A conclusion was requested; removed when its row shows that. */
         CONCLUDED
@@ -50,13 +54,28 @@ final class TrackedEvaluation {
     /** The status requested while CONCLUDED. */
     Evaluation.Status requested = Evaluation.Status.CANCELED;
 
+    /** The claims under which its last planner placed nothing, until the log has that answer. */
+    @Nullable
+    Claims failedUnder;
+
     TrackedEvaluation(Evaluation row) {
         this.row = row;
+    }
+
+    /** Whether the conclusion leaves a blocked evaluation waiting for what its row names already. */
+    boolean isRepeatedBy(Conclusion conclusion) {
+        Blockage blockage = conclusion.waiting().blockage();
+        return row.status() == Evaluation.Status.BLOCKED
+                && conclusion.status() == Evaluation.Status.BLOCKED
+                && !row.failures().isEmpty()
+                && blockage.least().equals(row.blockage().least())
+                && blockage.missing().equals(row.blockage().missing())
+                && blockage.classes().isEmpty() == row.blockage().classes().isEmpty();
     }
 
     /** Whether {@code newer} has the answer to this row, and is not just a rewritten question. */
     boolean isAnsweredBy(Evaluation newer) {
         return newer.status() == Evaluation.Status.BLOCKED
-                && (row.status() == Evaluation.Status.PENDING || newer.snapshotIndex() > row.snapshotIndex());
+                && (row.status() == Evaluation.Status.PENDING || newer.modifyIndex() > row.modifyIndex());
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Derives from a plan draft which changes may unblock the groups that found no node; see
- * {@code engine/docs/blocked-evaluations.md}, What is recorded.
+ * Derives from a plan draft which changes may unblock the groups that found no node; see {@code engine/docs/queue.md},
+ * Blocked evaluations.
  */
 final class BlockedReasons {
     private BlockedReasons() {}

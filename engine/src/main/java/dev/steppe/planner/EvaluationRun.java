@@ -99,10 +99,17 @@ public final class EvaluationRun {
      * of them may be refused.
      */
     public Step plan(StateView view) {
+        return plan(view, Claims.NONE, QueuePosition.LAST);
+    }
+
+    /** The same for a job at {@code position} of the queue, under the {@code claims} in that view. */
+    public Step plan(StateView view, Claims claims, QueuePosition position) {
         if (!isNewEnough(view)) {
             return new Step.Await(waitIndex);
         }
-        attempt = planner.attempt(evaluation, view);
+        attempt = claims.isEmpty()
+                ? planner.attempt(evaluation, view)
+                : planner.attempt(evaluation, view, claims, position);
         waitsForPlansInFlight = !attempt.isSure() || (!attempt.onlyPlaces() && planner.rowsInFlight(view) > 0);
         if (waitsForPlansInFlight) {
             return new Step.Await(waitIndex);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Lets the search evaluate constraints and targets by the rules of {@code feasible}, so that both always agree. */
-record FeasibleNodeReader(ConditionParser conditionParser) implements NodeReader {
+public record FeasibleNodeReader(ConditionParser conditionParser) implements NodeReader {
     @Override
     public Predicate<Node> condition(Constraint condition) {
         return NodeCondition.of(condition, conditionParser)::holdsOn;

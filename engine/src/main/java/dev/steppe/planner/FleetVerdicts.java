@@ -58,6 +58,11 @@ final class FleetVerdicts {
         FilteredNodes refusals = terms.feasibility().refusals();
         if (wanted.where().only().isEmpty()) {
             Shortages shortages = search.shortages(wanted, refusals.admitted());
+            for (int i = 0; terms.claims() != null && i < refusals.admitted().length; i++) {
+                if (shortages.hasCapacity(i)) {
+                    shortages.set(i, terms.claimOn(refusals.admitted()[i]));
+                }
+            }
             return new FleetVerdicts(view, terms, refusals, shortages, wanted, search);
         }
         FleetVerdicts all =

@@ -7,31 +7,36 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.rank.NodeFilter;
 import dev.steppe.rank.Wish;
 import dev.steppe.reconcile.ReconcileResult.Placement;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all placement requests of one group of one version have in common.
  *
- * @param filter accepts the feasible nodes
  * @param config the region's configuration with the overrides of the job's pool
+ * @param claims null if no node is claimed
  */
 record GroupContext(
-        JobVersion version, TaskGroup group, SchedulerConfig config, GroupFeasibility feasibility, NodeFilter filter) {
-    /** The terms of one group of {@code version}. */
-    public GroupContext(JobVersion version, TaskGroup group, SchedulerConfig config, GroupFeasibility feasibility) {
-        this(version, group, config, feasibility, new Filter(feasibility));
+        JobVersion version,
+        TaskGroup group,
+        SchedulerConfig config,
+        GroupFeasibility feasibility,
+        @Nullable ClaimFilter claims)
+        implements NodeFilter {
+    /** Accepts the feasible nodes that no job ahead in the queue claims. */
+    @Override
+    public boolean admits(int ordinal, int nodeClass) {
+        return feasibility.admits(ordinal, nodeClass) && claimOn(ordinal) == null;
     }
 
-    /** Adapts feasibility to the search. */
-    private record Filter(GroupFeasibility feasibility) implements NodeFilter {
-        @Override
-        public boolean admits(int ordinal, int nodeClass) {
-            return feasibility.admits(ordinal, nodeClass);
-        }
+    @Override
+    public int nextClass(int nodeClass) {
+        return feasibility.nextClass(nodeClass);
+    }
 
-        @Override
-        public int nextClass(int nodeClass) {
-            return feasibility.nextClass(nodeClass);
-        }
+    /** Why the queue keeps the group from the node; null if it does not. */
+    @Nullable
+    String claimOn(int ordinal) {
+        return claims == null ? null : claims.refusal(ordinal, group);
     }
 
     /** Whether {@code wanted} belongs to this group and version. */

@@ -137,12 +137,14 @@ final class PlanDraft {
         Plan.Stop stop = wanted.stop();
         Allocation freed = stop == null ? null : free(stop.id());
         now.feasibility().use(proposal, wanted.ordinal());
-        Wish request = now.request(wanted.ordinal(), where(wanted, now), false, wanted.canary());
-        PlacementChoice placementChoice = search.choose(request, now.filter());
-        if (placementChoice == null && now.allowPreemption()) {
-            placementChoice =
-                    search.choose(now.request(wanted.ordinal(), request.where(), true, wanted.canary()), now.filter());
+        ClaimFilter claims = now.claims();
+        if (claims != null) {
+            boolean isNoLarger =
+                    freed != null && freed.resources().covers(now.group().resources());
+            claims.replace(freed != null && isNoLarger ? proposal.view().node(freed.nodeId()) : null);
         }
+        Wish request = now.request(wanted.ordinal(), where(wanted, now), false, wanted.canary());
+        PlacementChoice placementChoice = choose(request, now);
         if (placementChoice == null) {
             fail(wanted, now, request);
             if (freed != null) {
@@ -161,7 +163,28 @@ final class PlanDraft {
         sizeBytes += placeBytes;
         lastGroup = wanted.group();
         take(wanted, placementChoice);
+        if (claims != null) {
+            claims.placed(placementChoice.node().ordinal());
+        }
         return true;
+    }
+
+    /** Takes free capacity if there is any, then that of jobs behind in the queue, and only then preempts. */
+    private @Nullable PlacementChoice choose(Wish request, GroupContext now) {
+        PlacementChoice placementChoice = chooseAmongClaims(request, now);
+        return placementChoice == null && now.allowPreemption()
+                ? chooseAmongClaims(now.request(request.ordinal(), request.where(), true, request.canary()), now)
+                : placementChoice;
+    }
+
+    private @Nullable PlacementChoice chooseAmongClaims(Wish request, GroupContext now) {
+        PlacementChoice placementChoice = search.choose(request, now);
+        ClaimFilter claims = now.claims();
+        if (placementChoice == null && claims != null && claims.widen()) {
+            search.forgetRefusals();
+            return search.choose(request, now);
+        }
+        return placementChoice;
     }
 
     private long sizeOf(Placement wanted, PlacementChoice placementChoice) {

@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.planner.Explanation.Counts;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Scorer;
@@ -83,6 +84,13 @@ public final class Planner {
      */
     public PlanAttempt attempt(Evaluation evaluation, StateView view) {
         return new Attempt(evaluation, proposalOn(view)).answer();
+    }
+
+    /** The same for a job at {@code position} of the queue, which keeps off the nodes that jobs ahead of it claim. */
+    PlanAttempt attempt(Evaluation evaluation, StateView view, Claims claims, QueuePosition position) {
+        Attempt attempt = new Attempt(evaluation, proposalOn(view));
+        attempt.claims = ClaimFilter.of(claims, view.job(evaluation.job()), position);
+        return attempt.answer();
     }
 
     /** Records that the plan of the last attempt is being submitted. */
@@ -192,6 +200,7 @@ public final class Planner {
         private boolean isAccount; // whether to count the changes of each group
         private boolean explains; // whether to collect the verdicts of the nodes as well
         private @Nullable JobVersion submitted; // takes the place of the current version
+        private @Nullable ClaimFilter claims;
 
         /** {@code proposal}: the state that the search uses. */
         private Attempt(Evaluation evaluation, ProposedState proposal) {
@@ -329,7 +338,7 @@ public final class Planner {
                     view.index(),
                     true,
                     plan.isEmpty() ? null : plan,
-                    draft.hasMore() || (job != null && exceedsCounts(job, draft)),
+                    draft.hasMore() || (job != null && (exceedsCounts(job, draft) || mayComplete(job, draft))),
                     draft.failures(),
                     waits && (staysBlocked || !isLookedAtLater) ? waiting(draft, fullNodeId) : Waiting.NONE,
                     staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE);
@@ -353,6 +362,21 @@ public final class Planner {
             boolean isBlocked = evaluation.status() == Evaluation.Status.BLOCKED;
             return new Waiting(
                     BlockedReasons.of(draft, view), nodeId, isBlocked ? null : Evaluation.Trigger.QUEUED_ALLOCS);
+        }
+
+        /**
+         * Whether the deployment lacked only allocations of groups that it does not watch. No report of their health
+         * will cause an evaluation, so the next attempt has to complete it.
+         */
+        private boolean mayComplete(JobVersion job, PlanDraft draft) {
+            List<Plan.Place> places = draft.places();
+            if (places.isEmpty()
+                    || places.get(0).inDeployment()
+                    || !draft.failures().isEmpty()) {
+                return false;
+            }
+            Deployment active = view.activeDeployment(job);
+            return active != null && active.status() == DeploymentStatus.RUNNING && active.isHealthy();
         }
 
         /** Whether rescheduled allocations exceed the count of their group; the next attempt stops the surplus. */
@@ -443,7 +467,7 @@ public final class Planner {
             GroupFeasibility feasibility = memo.of(version, spec, view);
             feasibility.use(proposal, 0);
             return new GroupContext(
-                    version, spec, view.config().in(view.pool(version.spec().nodePool())), feasibility);
+                    version, spec, view.config().in(view.pool(version.spec().nodePool())), feasibility, claims);
         }
     }
 

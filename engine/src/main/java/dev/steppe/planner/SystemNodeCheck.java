@@ -63,6 +63,6 @@ final class SystemNodeCheck implements NodeCheck {
             return Verdict.FILTERED;
         }
         Wish request = groupContext.request(ordinal, Wish.Where.only(node.node().id()), groupContext.allowPreemption());
-        return search.choose(request, groupContext.filter()) == null ? Verdict.EXHAUSTED : Verdict.FITS;
+        return search.choose(request, groupContext) == null ? Verdict.EXHAUSTED : Verdict.FITS;
     }
 }

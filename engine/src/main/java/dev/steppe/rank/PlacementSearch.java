@@ -101,6 +101,16 @@ public final class PlacementSearch {
         return placementChoice;
     }
 
+    /** The filters of this attempt may admit nodes from now on that they have refused. */
+    public void forgetRefusals() {
+        for (GroupTerms terms : groups) {
+            EquivalenceSearch equivalenceSearch = terms.equivalenceSearch();
+            if (equivalenceSearch != null) {
+                equivalenceSearch.forget();
+            }
+        }
+    }
+
     /** Arranges the index for one group, as only one can use it at a time; null = for none. */
     @SuppressWarnings("ReferenceEquality") // The same search, not an equal one.
     private void arrangeIndexFor(@Nullable EquivalenceSearch next) {

@@ -9,7 +9,6 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.leader.BrokerConfig;
 import dev.steppe.leader.BrokerOutput;
-import dev.steppe.leader.CapacityChanges;
 import dev.steppe.leader.EvalBroker;
 import dev.steppe.leader.Lease;
 import dev.steppe.model.job.JobKey;
@@ -18,7 +17,9 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.planner.Claims;
 import dev.steppe.planner.EvaluationRun;
+import dev.steppe.planner.NodeClaim;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
@@ -45,6 +46,9 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     private final ArrayDeque<Entry> log = new ArrayDeque<>();
     private final ArrayDeque<Judged> outcomes = new ArrayDeque<>();
     private final TreeMap<Long, Consumer<PlanAnswer>> waiting = new TreeMap<>();
+    /** Of the latest lease of each evaluation. */
+    private final TreeMap<Long, Long> tokens = new TreeMap<>();
+
     private final EntryPosition at = new EntryPosition();
     private final List<Applied> history = new ArrayList<>();
     private volatile StateView published = new StateStore().view();
@@ -57,7 +61,7 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     LoadRegion(ApplierConfig config) {
         applier = new PlanApplier(config, this, published);
         applier.changeTerm(term);
-        broker.reset(0);
+        broker.lead(published, nowMs);
     }
 
     private record Entry(long term, Command command) {}
@@ -95,7 +99,11 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
 
     @Nullable
     Lease lease() {
-        return broker.lease(nowMs);
+        Lease lease = broker.lease(nowMs);
+        if (lease != null) {
+            tokens.put(lease.evaluation().id(), lease.token());
+        }
+        return lease;
     }
 
     void write(Command command) {
@@ -172,7 +180,14 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     void conclude(Evaluation evaluation, EvaluationRun.Step.Conclude end) {
         Conclusion one =
                 new Conclusion(evaluation.id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
-        write(new Command.ConcludeEvaluations(term, List.of(one)));
+        // These planners ignore the claims of the queue, and so collide more often than those of a server.
+        Claims failedUnder = published.isPlacedBetween(evaluation.job(), evaluation.modifyIndex(), Long.MAX_VALUE)
+                ? null
+                : new Claims(end.snapshotIndex(), nowMs, new NodeClaim[0], false);
+        if (broker.answer(one, tokens.getOrDefault(evaluation.id(), 0L), failedUnder, nowMs)) {
+            write(new Command.ConcludeEvaluations(term, List.of(one)));
+        }
+        broker.dispatch(nowMs);
     }
 
     /** Applies the oldest entry; false if there is none. */
@@ -181,7 +196,6 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
         if (entry == null) {
             return false;
         }
-        StateView before = published;
         index++;
         history.add(new Applied(index, entry.term(), nowMs, entry.command()));
         CommandOutcome outcome = fsm.apply(at.at(index, entry.term(), nowMs), entry.command());
@@ -191,10 +205,8 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
         }
         fsm.applied(index, nowMs);
         StateView after = published;
-        for (long id : after.journal().evaluations()) {
-            broker.observe(after.evaluation(id), nowMs);
-        }
-        broker.capacityAppeared(CapacityChanges.between(before, after), index, 0);
+        broker.onView(after, nowMs);
+        broker.dispatch(nowMs);
         for (int ordinal : after.journal().nodeOrdinals()) {
             checkCapacity(after, ordinal);
         }
@@ -212,8 +224,8 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
             outcomes.clear();
         }
         outcomes.clear();
-        broker.reset(published.index());
-        published.forEachOpenEvaluation(row -> broker.observe(row, nowMs));
+        broker.lead(published, nowMs);
+        broker.dispatch(nowMs);
     }
 
     static void checkCapacity(StateView view, int ordinal) {

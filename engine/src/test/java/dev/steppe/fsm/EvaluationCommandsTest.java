@@ -86,10 +86,13 @@ final class EvaluationCommandsTest {
         assertEquals(WEB.key(), child.job());
         assertEquals(1, child.snapshotIndex());
         assertEquals("n1", child.nodeId());
-        assertEquals(blockage, child.blockage());
+        Blockage.Since since = child.blockage().since();
+        assertEquals(evalId, since.evalId());
+        assertEquals(blockage.withSince(since), child.blockage());
         assertEquals(List.of(FAILURE), child.failures());
         conclude(new Conclusion(child.id(), Status.BLOCKED, 2, List.of(FAILURE), new Waiting(blockage, "", null)));
         assertEquals(2, world.state().evaluation(child.id()).snapshotIndex());
+        assertEquals(since, world.state().evaluation(child.id()).blockage().since());
         assertEquals("", world.state().evaluation(child.id()).nodeId());
         assertEquals(2, world.state().evaluationsOfJob(WEB.key()).size(), "the same one goes on waiting");
         conclude(new Conclusion(child.id(), Status.FAILED, 3, List.of(), Waiting.FOR_CALM));

@@ -6,7 +6,6 @@ import dev.steppe.cases.CaseFile;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -40,6 +38,7 @@ final class BrokerCasesTest {
         private long nowMs;
 
         void play(List<CaseLine> lines) {
+            broker.lead(EvalBrokerTest.emptyView(1), nowMs);
             for (CaseLine line : lines) {
                 switch (line.word(0)) {
                     case "eval" -> write(row(line, Status.PENDING));
@@ -50,7 +49,7 @@ final class BrokerCasesTest {
                     case "stale" -> assertFalse(broker.nack(id(line), staleTokens.get(id(line)), nowMs), line.text());
                     case "extend" ->
                         broker.extend(id(line), leases.get(id(line)).token(), nowMs);
-                    case "capacity" -> broker.capacityAppeared(capacity(line), id(line), nowMs);
+                    case "wake" -> broker.wake(id(line));
                     case "at" -> {
                         nowMs = id(line);
                         broker.advance(nowMs);
@@ -60,7 +59,7 @@ final class BrokerCasesTest {
                         requests.clear();
                     }
                     case "counts" -> counts(line);
-                    case "reset" -> broker.reset(id(line));
+                    case "reset" -> broker.lead(EvalBrokerTest.emptyView(id(line)), nowMs);
                     default -> throw new IllegalArgumentException(line.text());
                 }
             }
@@ -107,13 +106,6 @@ final class BrokerCasesTest {
         private static Evaluation row(CaseLine line, Status status) {
             String[] job = line.word(2).split("/", -1);
             long id = id(line);
-            TreeMap<String, Boolean> classes = new TreeMap<>();
-            for (String word : line.words()) {
-                if (word.startsWith("class=")) {
-                    classes.put(word.substring(6, word.length() - 1), word.endsWith("+"));
-                }
-            }
-            String missing = line.text("missing", "");
             long index = line.number("index", (int) id);
             return new Evaluation(
                     id,
@@ -130,31 +122,8 @@ final class BrokerCasesTest {
                     index,
                     index,
                     JobType.valueOf(line.text("type", "service").toUpperCase(Locale.ROOT)),
-                    line.text("node", ""),
-                    new Blockage(
-                            classes,
-                            line.has("escaped"),
-                            missing.isEmpty() ? List.of() : List.of(missing),
-                            new Resources(line.number("least", 0), 0, 0)));
-        }
-
-        private static FreedCapacity capacity(CaseLine line) {
-            TreeMap<String, Resources> classes = new TreeMap<>();
-            TreeSet<String> nodes = new TreeSet<>();
-            TreeSet<String> arrivals = new TreeSet<>();
-            for (String word : line.words()) {
-                String value = word.substring(word.indexOf('=') + 1);
-                if (word.startsWith("class=")) {
-                    String[] parts = value.split(":", -1);
-                    int mhz = parts.length == 1 ? Integer.MAX_VALUE : Integer.parseInt(parts[1]);
-                    classes.put(parts[0], new Resources(mhz, 1, 1));
-                } else if (word.startsWith("node=")) {
-                    nodes.add(value);
-                } else if (word.startsWith("arrival=")) {
-                    arrivals.add(value);
-                }
-            }
-            return new FreedCapacity(classes, nodes, arrivals);
+                    "",
+                    Blockage.NONE);
         }
 
         @Override

@@ -1,17 +1,16 @@
 package dev.steppe.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,12 +18,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Random histories of a log, with planners that answer, return or lose their leases, and capacity that becomes free.
+ * Random histories of a log, with planners that answer, return or lose their leases, and blocked evaluations that are
+ * woken.
  */
 final class EvalBrokerPropertyTest {
-    private static final FreedCapacity FREED =
-            new FreedCapacity(new TreeMap<>(Map.of("any", new Resources(1, 1, 1))), new TreeSet<>(), new TreeSet<>());
-
     @Property(tries = 300)
     void keepsJobsSerialAndLosesNothing(@ForAll long seed) {
         World world = new World(new SplittableRandom(seed));
@@ -42,13 +39,14 @@ final class EvalBrokerPropertyTest {
         private final TreeMap<Long, Evaluation> rows = new TreeMap<>();
         private final List<Lease> leases = new ArrayList<>();
         private final TreeSet<Long> requested = new TreeSet<>();
+        private final TreeSet<Long> woken = new TreeSet<>();
         private final List<Runnable> proposals = new ArrayList<>();
         private long index;
-        private long capacityIndex;
         private long nowMs;
 
         World(SplittableRandom random) {
             this.random = random;
+            broker.lead(EvalBrokerTest.emptyView(++index), 0);
         }
 
         void step() {
@@ -60,7 +58,7 @@ final class EvalBrokerPropertyTest {
                 case 2, 3 -> take();
                 case 4, 5 -> answer();
                 case 6 -> nack();
-                default -> makeCapacity();
+                default -> wake();
             }
             if (random.nextInt(3) == 0) {
                 commitRequests();
@@ -119,10 +117,12 @@ final class EvalBrokerPropertyTest {
             }
         }
 
-        private void makeCapacity() {
-            index++;
-            capacityIndex = index;
-            broker.capacityAppeared(FREED, index, 0);
+        private void wake() {
+            for (Evaluation row : rows.values()) {
+                if (row.status() == Status.BLOCKED && !requested.contains(row.id()) && woken.add(row.id())) {
+                    broker.wake(row.id());
+                }
+            }
         }
 
         private void commitRequests() {
@@ -133,6 +133,7 @@ final class EvalBrokerPropertyTest {
 
         private void write(Evaluation row) {
             rows.put(row.id(), row);
+            woken.remove(row.id());
             leases.removeIf(lease -> lease.evaluation().id() == row.id());
             broker.observe(row, nowMs);
         }
@@ -161,7 +162,7 @@ final class EvalBrokerPropertyTest {
             assertEquals(open, broker.trackedCount());
         }
 
-        /** Once planners answer everything, no evaluation stays open, and blocked ones have seen all free capacity. */
+        /** Once planners answer everything, no evaluation stays open, and each woken one was answered. */
         void finish() {
             while (broker.nextDeadlineMs() != Long.MAX_VALUE || !proposals.isEmpty() || broker.readyCount() > 0) {
                 commitRequests();
@@ -180,7 +181,7 @@ final class EvalBrokerPropertyTest {
             for (Evaluation row : rows.values()) {
                 if (!row.status().isTerminal()) {
                     assertEquals(Status.BLOCKED, row.status());
-                    assertTrue(row.snapshotIndex() >= capacityIndex, "a wake-up was lost");
+                    assertFalse(woken.contains(row.id()), "a wake-up was lost");
                     assertTrue(jobs.add(row.job()), "two blocked evaluations of one job");
                 }
             }

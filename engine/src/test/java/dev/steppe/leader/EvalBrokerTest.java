@@ -8,21 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 final class EvalBrokerTest {
-    private static final FreedCapacity FREED =
-            new FreedCapacity(new TreeMap<>(Map.of("any", new Resources(1, 1, 1))), new TreeSet<>(), new TreeSet<>());
-
     private final List<String> requests = new ArrayList<>();
     private final EvalBroker broker = new EvalBroker(BrokerConfig.DEFAULT, new BrokerOutput() {
         @Override
@@ -35,6 +30,10 @@ final class EvalBrokerTest {
             requests.add(trigger + " " + job + " " + waitUntilMs);
         }
     });
+
+    EvalBrokerTest() {
+        broker.lead(emptyView(1), 0);
+    }
 
     @Test
     void leasesByPriorityThenAge() {
@@ -72,7 +71,7 @@ final class EvalBrokerTest {
 
     @Test
     void leasesNothingOnAViewOlderThanItsLeadership() {
-        broker.reset(78);
+        broker.lead(emptyView(78), 0);
         broker.observe(pending(1, "a", 50), 0);
         assertEquals(78, lease(0).waitIndex(), "evaluations newer than this one may have been cancelled for it");
     }
@@ -206,27 +205,27 @@ final class EvalBrokerTest {
     }
 
     @Test
-    void wakesAnEvaluationBlockedBeforeCapacityAppeared() {
+    void leasesAWokenEvaluationOnTheViewThatWokeIt() {
+        broker.lead(emptyView(20), 0);
         broker.observe(blocked(1, "a", 10, 11), 0);
-        broker.observe(blocked(2, "b", 30, 31), 0);
-        assertEquals(2, broker.blockedCount());
-        broker.capacityAppeared(FREED, 20, 0);
-        Lease woken = lease(0);
-        assertEquals(1, woken.evaluation().id());
-        assertEquals(20, woken.waitIndex(), "it must see the capacity that woke it");
+        broker.observe(blocked(2, "b", 10, 11), 0);
+        broker.wake(1);
+        assertEquals(20, lease(0).waitIndex());
         assertNull(broker.lease(0));
     }
 
     @Test
-    void losesNoWakeUpIfTheCapacityAppearedFirst() {
-        broker.observe(pending(1, "a", 50), 0);
-        lease(0);
-        broker.capacityAppeared(FREED, 20, 0);
-        broker.observe(answered(pending(1, "a", 50), Status.BLOCKED, 15, 25), 0);
+    void keepsAWokenEvaluationWhilePendingOnesOfItsJobGoFirst() {
+        broker.observe(blocked(1, "a", 10, 11), 0);
+        broker.observe(pending(2, "a", 50), 0);
+        broker.observe(pending(3, "a", 50), 0);
+        broker.wake(1);
+        for (int id = 2; id <= 3; id++) {
+            assertEquals(id, lease(0).evaluation().id());
+            broker.observe(answered(pending(id, "a", 50), Status.FAILED, 12, 12 + id), 0);
+        }
         assertEquals(1, lease(0).evaluation().id());
-        broker.observe(answered(pending(1, "a", 50), Status.BLOCKED, 26, 28), 0);
-        assertNull(broker.lease(0), "it saw that capacity");
-        assertEquals(1, broker.blockedCount());
+        assertEquals(List.of(), requests);
     }
 
     @Test
@@ -246,22 +245,9 @@ final class EvalBrokerTest {
         lease(0);
         broker.observe(answered(pending(20, "a", 50), Status.COMPLETE, 21, 22), 0);
         assertEquals(List.of("CANCELED 1"), requests);
-        broker.capacityAppeared(FREED, 30, 0);
         assertNull(broker.lease(0));
         broker.observe(answered(blocked(1, "a", 10, 11), Status.CANCELED, 10, 31), 0);
         assertEquals(0, broker.trackedCount());
-    }
-
-    @Test
-    void leasesEveryBlockedEvaluationOnceAfterAChangeOfLeader() {
-        broker.observe(pending(1, "a", 50), 0);
-        lease(0);
-        broker.reset(40);
-        broker.observe(pending(1, "a", 50), 0);
-        broker.observe(blocked(2, "b", 10, 11), 0);
-        assertEquals(1, lease(0).evaluation().id());
-        assertEquals(2, lease(0).evaluation().id());
-        assertEquals(Long.MAX_VALUE, new EvalBroker(BrokerConfig.DEFAULT, NOTHING).nextDeadlineMs());
     }
 
     @Test
@@ -282,17 +268,9 @@ final class EvalBrokerTest {
         return lease;
     }
 
-    static final BrokerOutput NOTHING = new BrokerOutput() {
-        @Override
-        public void conclude(Evaluation evaluation, Status status) {
-            throw new AssertionError("no request expected");
-        }
-
-        @Override
-        public void followUp(JobKey job, Trigger trigger, long waitUntilMs) {
-            throw new AssertionError("no request expected");
-        }
-    };
+    static StateView emptyView(long index) {
+        return new StateStore().commit(index, 0);
+    }
 
     static Evaluation pending(long id, String job, int priority) {
         return row(id, job, priority, 0);

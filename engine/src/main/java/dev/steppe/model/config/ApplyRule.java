@@ -149,6 +149,15 @@ public enum ApplyRule {
      */
     KEEPS_TIMELINE(2),
 
+    /**
+     * A blocked evaluation records since when its job waits, and passes that on to the next one. Before, a job was as
+     * old as its latest blocked evaluation.
+     */
+    WAITING_JOBS_KEEP_THEIR_AGE(2),
+
+    /** The queue follows the stored settings for reservations and shares. Before, it has neither. */
+    QUEUE_HAS_SETTINGS(2),
+
     /** An operator may replace the state by a snapshot. Before, the commands for that are refused. */
     RESTORES_SNAPSHOTS(2),
 

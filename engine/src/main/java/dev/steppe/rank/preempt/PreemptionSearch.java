@@ -30,6 +30,11 @@ public final class PreemptionSearch implements VictimSearch {
         this.reader = reader;
     }
 
+    /** Whether {@code live} is unimportant enough to make way for another job of this priority. */
+    public static boolean isEvictable(Allocation live, int priority, StateView view) {
+        return priority - ProposedNeighbours.priorityOf(live, view) >= Preemption.PRIORITY_GAP;
+    }
+
     @Override
     public long lossAtLeast(Wish request, GroupRequest needs, int nodeOrdinal, ProposedState proposal) {
         if (proposal.isChangedOn(nodeOrdinal)) {

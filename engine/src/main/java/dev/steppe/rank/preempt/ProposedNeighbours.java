@@ -5,6 +5,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.preempt.Preemption.Neighbours;
+import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,6 +51,15 @@ final class ProposedNeighbours implements Neighbours {
     @Override
     public int evictedCount(Allocation allocation) {
         return proposal.stoppedCount(allocation.slot().job(), allocation.slot().group());
+    }
+
+    /** The {@link #priority} of one allocation, without a cache. */
+    static int priorityOf(Allocation allocation, StateView view) {
+        JobKey job = allocation.slot().job();
+        JobVersion own = view.jobVersion(
+                job, allocation.origin().jobCreateIndex(), allocation.origin().jobVersion());
+        JobVersion version = own == null ? view.job(job) : own;
+        return version == null ? PRIORITY_DEFAULT : version.spec().priority();
     }
 
     private Facts factsOf(Allocation allocation) {

@@ -1,6 +1,5 @@
 package dev.steppe.applier.explore;
 
-import dev.steppe.applier.explore.Messages.News;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.Command.CreateEvaluations.Asked;
@@ -23,8 +22,8 @@ final class BrokerKind implements Automaton.Kind<BrokerKind.Brokering, BrokerKin
         /** Leadership begins, on the view of this state of the log. */
         record Lead(long term, int log) implements Input {}
 
-        /** A newer view. */
-        record Hear(int news) implements Input {}
+        /** The view of the next state of the log. */
+        record Hear(int log) implements Input {}
 
         /** An idle planner requests a lease. */
         record Take() implements Input {}
@@ -81,12 +80,9 @@ final class BrokerKind implements Automaton.Kind<BrokerKind.Brokering, BrokerKin
             if (input instanceof Input.Lead lead) {
                 StateView view = messages.views.get(lead.log());
                 term = lead.term();
-                broker.reset(view.index());
-                view.forEachOpenEvaluation(row -> broker.observe(row, nowMs));
+                broker.lead(view, nowMs);
             } else if (input instanceof Input.Hear newer) {
-                News news = messages.news.at(newer.news());
-                news.changed().forEach(row -> broker.observe(row, nowMs));
-                broker.capacityAppeared(news.freedCapacity(), news.index(), nowMs);
+                broker.onView(messages.views.get(newer.log()), nowMs);
             } else if (input instanceof Input.Conclude end) {
                 return extend(end.lease());
             } else if (input instanceof Input.RunOut end) {
@@ -148,6 +144,7 @@ final class BrokerKind implements Automaton.Kind<BrokerKind.Brokering, BrokerKin
     public Output apply(Brokering machine, Input input) {
         int lease = input instanceof Input.Take ? machine.take() : 0;
         boolean isValid = machine.hear(input);
+        machine.broker.dispatch(machine.nowMs);
         return new Output(machine.nowMs, lease, isValid, machine.requests());
     }
 

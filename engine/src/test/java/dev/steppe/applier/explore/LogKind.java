@@ -2,7 +2,6 @@ package dev.steppe.applier.explore;
 
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
-import dev.steppe.leader.CapacityChanges;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
@@ -57,7 +56,7 @@ final class LogKind implements Automaton.Kind<LogKind.Applying, LogKind.Entry, L
                 changed.add(row);
             }
         }
-        Messages.News news = new Messages.News(after.index(), changed, CapacityChanges.between(before, after));
+        Messages.News news = new Messages.News(changed);
         return new Applied(after, messages.outcomes.of(outcome), messages.news.of(news));
     }
 

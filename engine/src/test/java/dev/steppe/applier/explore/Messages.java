@@ -2,7 +2,6 @@ package dev.steppe.applier.explore;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.leader.FreedCapacity;
 import dev.steppe.leader.Lease;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.EvaluationRun.Step;
@@ -22,7 +21,7 @@ final class Messages {
     /** The next steps of planners. */
     final Numbers<Step> steps = new Numbers<>();
 
-    /** The changes in views that brokers receive. */
+    /** The changes in views. */
     final Numbers<News> news = new Numbers<>();
 
     /** The view of each state of the log. */
@@ -32,9 +31,8 @@ final class Messages {
      * The changes in a view.
      *
      * @param changed evaluations that were written
-     * @param freedCapacity capacity that became free
      */
-    record News(long index, List<Evaluation> changed, FreedCapacity freedCapacity) {
+    record News(List<Evaluation> changed) {
         /** Takes an ordered copy. */
         News {
             changed = List.copyOf(changed);

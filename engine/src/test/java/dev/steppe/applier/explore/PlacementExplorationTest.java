@@ -34,7 +34,7 @@ final class PlacementExplorationTest {
     @Test
     void placesTwoJobsInEveryOrder() {
         Scene scene = new Scene(2, List.of(NODES), List.of(FIRST, SECOND), List.of(), 2);
-        explore("two jobs", scene, Mark.REFUSED_AT_APPLY, Mark.SUPERSEDED);
+        explore("two jobs", scene, Mark.REFUSED_AT_APPLY, Mark.SUPERSEDED, Mark.BLOCKED_WOKEN);
     }
 
     /** Besides the update, either a lease expires or the term changes. */
@@ -48,13 +48,19 @@ final class PlacementExplorationTest {
     /** The applier accepted a plan for that node, and applying the entry refuses it. */
     @Test
     void losesANodeAtAnyTime() {
-        explore("a node lost", new Scene(2, List.of(NODES, FIRST), List.of(SECOND), List.of(LOSS), 1));
+        explore(
+                "a node lost",
+                new Scene(2, List.of(NODES, FIRST), List.of(SECOND), List.of(LOSS), 1),
+                Mark.BLOCKED_WOKEN);
     }
 
     @Test
     @Tag("extended")
     void losesANodeAndALeaseOrALeader() {
-        explore("a node lost, and more", new Scene(2, List.of(NODES, FIRST), List.of(SECOND), List.of(LOSS), 2));
+        explore(
+                "a node lost, and more",
+                new Scene(2, List.of(NODES, FIRST), List.of(SECOND), List.of(LOSS), 2),
+                Mark.BLOCKED_WOKEN);
     }
 
     @Test
@@ -68,7 +74,7 @@ final class PlacementExplorationTest {
     @Tag("extended")
     void placesTwoJobsWithThreePlanners() {
         Scene scene = new Scene(3, List.of(NODES), List.of(FIRST, SECOND), List.of(), 2);
-        explore("two jobs, three planners", scene, Mark.REFUSED_AT_APPLY, Mark.SUPERSEDED);
+        explore("two jobs, three planners", scene, Mark.REFUSED_AT_APPLY, Mark.SUPERSEDED, Mark.BLOCKED_WOKEN);
     }
 
     private static Command submit(String id, int count, String release) {

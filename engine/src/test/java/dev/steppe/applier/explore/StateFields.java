@@ -10,11 +10,13 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,10 @@ final class StateFields {
     /** Receivers of output, counters, and caches. */
     private static final List<Class<?>> LEFT_OUT =
             List.of(ApplierOutput.class, BrokerOutput.class, ApplierCounters.class, PlanVerifier.class, Planner.class);
+
+    /** Fields of the queue: its receiver, its counter, and what it derives from its waiters and its view. */
+    private static final Set<String> DERIVED =
+            Set.of("wake", "visitedBefore", "published", "index", "reader", "needs", "lane", "shape", "snapshot");
 
     private static final Map<Class<?>, List<Field>> FIELDS = new HashMap<>();
 
@@ -46,6 +52,8 @@ final class StateFields {
         } else if (value instanceof StateView view) {
             parts.add(view.index());
             parts.add(view.stateHash());
+        } else if (value instanceof BitSet bits) {
+            parts.add(bits.clone());
         } else if (value instanceof Map<?, ?> map) {
             parts.add(map.size());
             new TreeMap<>(map).forEach((key, one) -> {
@@ -97,7 +105,8 @@ final class StateFields {
         }
         List<Field> fields = new ArrayList<>();
         for (Field field : type.getDeclaredFields()) {
-            if (!Modifier.isStatic(field.getModifiers())) {
+            boolean isDerived = type.getPackageName().endsWith(".queue") && DERIVED.contains(field.getName());
+            if (!Modifier.isStatic(field.getModifiers()) && !isDerived) {
                 field.setAccessible(true);
                 fields.add(field);
             }

@@ -116,7 +116,7 @@ final class Steps {
             note(Mark.SUPERSEDED, row.status() == Evaluation.Status.CANCELED);
             draft.leases.removeIf(lease -> isAnswered(evaluation(lease), row));
         }
-        brokers(draft, new BrokerKind.Input.Hear(applied.news()));
+        brokers(draft, new BrokerKind.Input.Hear(draft.log));
         return true;
     }
 

@@ -1,0 +1,62 @@
+package dev.steppe.planner;
+
+import dev.steppe.model.job.JobKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes of one view that waiting jobs claim, which planners keep other jobs from
+ * ({@code engine/docs/queue.md#claims}). Immutable; the leader publishes it with that view.
+ */
+public final class Claims {
+    /** No job waits. */
+    public static final Claims NONE = new Claims(0, 0, new NodeClaim[0], false);
+
+    private final long viewIndex;
+    private final long nowMs;
+    private final @Nullable NodeClaim[] byOrdinal;
+    private final boolean hasShares;
+
+    /**
+     * Claims in the view at {@code viewIndex}, at log time {@code nowMs}.
+     *
+     * @param byOrdinal may be shorter than the fleet; must not be written any more
+     * @param hasShares whether namespaces have weights: a job then gets no more than its grants, however old it is
+     */
+    public Claims(long viewIndex, long nowMs, @Nullable NodeClaim[] byOrdinal, boolean hasShares) {
+        this.viewIndex = viewIndex;
+        this.nowMs = nowMs;
+        this.byOrdinal = byOrdinal;
+        this.hasShares = hasShares;
+    }
+
+    /** The view whose ordinals these claims use. */
+    public long viewIndex() {
+        return viewIndex;
+    }
+
+    /** The claims on the node; null if there are none. */
+    public @Nullable NodeClaim on(int ordinal) {
+        return ordinal < byOrdinal.length ? byOrdinal[ordinal] : null;
+    }
+
+    boolean isEmpty() {
+        return byOrdinal.length == 0;
+    }
+
+    long nowMs() {
+        return nowMs;
+    }
+
+    boolean hasShares() {
+        return hasShares;
+    }
+
+    /** The sum of the job's grants. Visits every node. */
+    int grantedTo(JobKey job) {
+        int count = 0;
+        for (NodeClaim claim : byOrdinal) {
+            count += claim == null ? 0 : claim.grantedTo(job);
+        }
+        return count;
+    }
+}

@@ -1,0 +1,284 @@
+package dev.steppe.queue;
+
+import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.planner.Claims;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.state.StateView;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Matches the capacity of nodes with the demands of waiters. It lasts while jobs wait, the settings stay the same and
+ * nodes keep their ordinals; a new one begins by offering every node. Owned by {@link JobQueue}.
+ */
+final class CapacityMatcher {
+    private final Map<JobKey, Waiter> waiters;
+    private final LongConsumer wake;
+    private final WaiterIndex index = new WaiterIndex();
+    private final ClaimTable claims;
+    private final DemandReader reader;
+    private final ReservationTracker reservations;
+    private final @Nullable Shares shares;
+    /** Waiters that mount volumes, which become free without a change of the node that they could use. */
+    private final TreeSet<Waiter> mounting = new TreeSet<>(Waiter.ORDER);
+
+    private StateView view;
+
+    /** {@code waiters} is read only; the owner reports each change of it. */
+    CapacityMatcher(StateView view, Map<JobKey, Waiter> waiters, LongConsumer wake) {
+        this.view = view;
+        this.waiters = waiters;
+        this.wake = wake;
+        QueueSettings settings = QueueSettings.of(view);
+        shares = settings.weights().isEmpty() ? null : new Shares(settings.weights(), view);
+        claims = new ClaimTable(view.index());
+        reader = new DemandReader(view, shares != null);
+        reservations = new ReservationTracker(settings, claims, reader);
+        for (Waiter waiter : waiters.values()) {
+            waiter.grants.clear();
+            waiter.reserved.clear();
+            read(waiter);
+            waiter.demands.forEach(index::add);
+        }
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            claims.offer(ordinal);
+        }
+    }
+
+    void onView(StateView before, StateView after) {
+        view = after;
+        FreedNodes.between(before, after).stream().forEach(ordinal -> claims.freed(ordinal, after.index()));
+        if (shares != null) {
+            shares.onView(before, after);
+        }
+        Set<Waiter> affected = new LinkedHashSet<>();
+        for (JobKey key : after.journal().jobs()) {
+            Waiter waiter = waiters.get(key);
+            if (waiter != null && hasOtherVersion(waiter)) {
+                affected.add(waiter);
+            }
+        }
+        boolean areVolumesFreed = !mounting.isEmpty()
+                && !after.sharesSettingsWith(before)
+                && !after.volumes().equals(before.volumes());
+        for (Allocation now : after.journal().allocationRows()) {
+            if (now.createIndex() > before.index()) {
+                onPlaced(now);
+            }
+            if (now.isTerminal() && FreedNodes.hasFreed(before, now)) {
+                // The end of a sibling may satisfy distinct_property on other nodes.
+                Waiter sibling = waiters.get(now.slot().job());
+                if (sibling != null && sibling.demands.stream().anyMatch(CapacityMatcher::dependsOnSiblings)) {
+                    affected.add(sibling);
+                }
+                areVolumesFreed |= !mounting.isEmpty() && mayMountVolumes(now);
+            }
+        }
+        if (areVolumesFreed) {
+            affected.addAll(mounting);
+        }
+        affected.forEach(this::reread);
+    }
+
+    /** The view counts the allocation from now on, so its grant must not. */
+    private void onPlaced(Allocation placed) {
+        Waiter waiter = waiters.get(placed.slot().job());
+        NodeRow node = waiter == null || waiter.grants.isEmpty() ? null : view.node(placed.nodeId());
+        if (waiter != null && node != null) {
+            ClaimTable.Grant grant =
+                    claims.consume(waiter, node.ordinal(), placed.slot().group());
+            if (grant != null && shares != null) {
+                shares.grant(grant.demand, -1);
+            }
+        }
+    }
+
+    /** The waiter is new, or its planner has answered. */
+    void enter(Waiter waiter) {
+        withdraw(waiter);
+        read(waiter);
+        for (Demand demand : waiter.demands) {
+            if (index.add(demand)) {
+                offerNodesFor(demand);
+            }
+        }
+    }
+
+    void leave(Waiter waiter) {
+        withdraw(waiter);
+        reservations.remove(waiter);
+    }
+
+    /** Settles reservations and offers; jobs down to {@code lowestArrival} in priority are being planned. */
+    void match(int lowestArrival, long nowMs) {
+        reservations.notePriority(lowestArrival);
+        if (nowMs >= reservations.nextDeadlineMs()) {
+            reservations.settle(view, nowMs);
+        }
+        for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
+            if (view.nodeAt(ordinal).isReady()) {
+                offer(new NodeOffering(view, ordinal, claims, reader), nowMs);
+            }
+        }
+    }
+
+    boolean haveClaimsChanged() {
+        return claims.hasChanged();
+    }
+
+    Claims claims(long nowMs) {
+        return new Claims(view.index(), nowMs, claims.snapshot(), shares != null);
+    }
+
+    long visitedCount() {
+        return index.visitedCount();
+    }
+
+    private void offer(NodeOffering offering, long nowMs) {
+        for (Demand demand = first(offering, nowMs); demand != null; demand = first(offering, nowMs)) {
+            // With shares, each allocation may change whose turn it is.
+            do {
+                grant(offering, demand);
+            } while (demand.ungrantedCount > 0 && shares == null && offering.accepts(demand));
+            if (demand.ungrantedCount == 0) {
+                index.remove(demand);
+            }
+            if (!demand.waiter.isWoken) {
+                wake.accept(demand.waiter.evalId);
+            }
+        }
+    }
+
+    private void grant(NodeOffering offering, Demand demand) {
+        claims.grant(offering.ordinal(), demand);
+        offering.take(demand);
+        demand.ungrantedCount--;
+        if (shares != null) {
+            shares.grant(demand, 1);
+        }
+    }
+
+    /** The demand that is served next on the node; null if none can use it. */
+    private @Nullable Demand first(NodeOffering offering, long nowMs) {
+        ClaimTable.Hold hold = claims.holdOn(offering.ordinal());
+        Demand best = null;
+        for (String partition : index.partitions()) {
+            best = earlier(best, index.first(partition, offering, lastAdmitted(hold, partition), Size.UNLIMITED));
+            if (hold != null) {
+                long backfillMs = hold.reservation().backfillMs(nowMs);
+                best = earlier(best, index.first(partition, offering, QueuePosition.LAST, backfillMs));
+            }
+        }
+        return best;
+    }
+
+    /** A reservation does not hold against the equally important jobs of a namespace whose turn comes first. */
+    private QueuePosition lastAdmitted(ClaimTable.@Nullable Hold hold, String partition) {
+        if (hold == null) {
+            return QueuePosition.LAST;
+        }
+        Waiter holder = hold.holder();
+        QueuePosition admitted = hold.reservation().lastAdmitted();
+        if (partition.equals(holder.job.namespace())) {
+            return admitted.isBefore(holder.position) ? holder.position : admitted;
+        }
+        return shares != null && shares.of(partition) < shares.of(holder.job.namespace())
+                ? QueuePosition.lastOf(holder.position.priority())
+                : admitted;
+    }
+
+    private @Nullable Demand earlier(@Nullable Demand left, @Nullable Demand right) {
+        if (left == null || right == null) {
+            return left == null ? right : left;
+        }
+        int order = shares == null
+                ? Waiter.ORDER.compare(left.waiter, right.waiter)
+                : shares.compare(left.waiter, right.waiter);
+        return order <= 0 ? left : right;
+    }
+
+    /** Its planner may have worked on an older view, or was kept from nodes whose claims have ended since. */
+    private void offerNodesFor(Demand demand) {
+        Size size = demand.shape.amounts();
+        boolean needsFree = demand.lane.reclaim().isNone();
+        GroupFeasibility feasibility = demand.needs == null ? null : reader.feasibility(demand.needs, view);
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            boolean mayFit = !needsFree
+                    || (size.cpuMhz() <= view.freeCpuMhz(ordinal)
+                            && size.memoryMb() <= view.freeMemoryMb(ordinal)
+                            && size.diskMb() <= view.freeDiskMb(ordinal));
+            if (mayFit && (feasibility == null || feasibility.meetsRequirements(ordinal))) {
+                claims.offer(ordinal);
+            }
+        }
+    }
+
+    private void read(Waiter waiter) {
+        waiter.version = view.job(waiter.job);
+        waiter.demands = reader.demandsOf(waiter, view);
+        for (Demand demand : waiter.demands) {
+            demand.ungrantedCount = demand.count;
+            if (demand.needs != null && demand.needs.mountsVolumes()) {
+                mounting.add(waiter);
+            }
+        }
+        reservations.notePriority(waiter.position.priority());
+        reservations.update(waiter);
+    }
+
+    private void reread(Waiter waiter) {
+        if (waiter.isWoken) {
+            waiter.isOutdated = true;
+        } else {
+            waiter.failedUnder = null;
+            enter(waiter);
+        }
+    }
+
+    /** Takes back its grants, and takes its demands out of the index. */
+    private void withdraw(Waiter waiter) {
+        if (shares != null) {
+            waiter.grants.forEach(grant -> Objects.requireNonNull(shares).grant(grant.demand, -grant.count));
+        }
+        claims.revokeGrants(waiter);
+        for (Demand demand : waiter.demands) {
+            if (demand.ungrantedCount > 0) {
+                index.remove(demand);
+            }
+        }
+        mounting.remove(waiter);
+    }
+
+    private boolean hasOtherVersion(Waiter waiter) {
+        JobVersion known = waiter.version;
+        JobVersion now = view.job(waiter.job);
+        return known == null
+                || now == null
+                || known.indexes().jobModifyIndex() != now.indexes().jobModifyIndex();
+    }
+
+    private boolean mayMountVolumes(Allocation allocation) {
+        Allocation.Origin origin = allocation.origin();
+        JobVersion version = view.jobVersion(allocation.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
+        return version == null
+                || version.spec().group(allocation.slot().group()).stream()
+                        .anyMatch(group -> !group.needs().volumes().isEmpty());
+    }
+
+    private static boolean dependsOnSiblings(Demand demand) {
+        return demand.needs != null
+                && (demand.needs.isOnePerNode()
+                        || demand.isAllAtOnce()
+                        || demand.lane.reclaim().replaced() != null);
+    }
+}

@@ -1,0 +1,155 @@
+package dev.steppe.queue;
+
+import dev.steppe.base.Invariant;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.Claims;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.state.StateView;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs that wait for capacity, and who gets it next ({@code engine/docs/queue.md}). Owned by the broker.
+ *
+ * <p>After {@link #dispatch} no waiter sleeps that could use a node which no job ahead of it claims. A node is offered
+ * to the queue when it gains capacity, when a claim on it ends, and when a new waiter might fit on it. It is granted to
+ * the first waiters that fit, as far as it goes, and only these are woken.
+ *
+ * <p>While no job waits, the queue only remembers the newest view.
+ */
+public final class JobQueue {
+    private final LongConsumer wake;
+    private final Map<JobKey, Waiter> waiters = new LinkedHashMap<>();
+    private @Nullable StateView view;
+    private @Nullable CapacityMatcher matcher;
+    private @Nullable QueueView published;
+    private int lowestArrival = Integer.MAX_VALUE;
+    private long visitedBefore;
+
+    /** {@code wake} receives the id of each blocked evaluation that is to be planned, and calls {@link #woken}. */
+    public JobQueue(LongConsumer wake) {
+        this.wake = wake;
+    }
+
+    /** Forgets all waiters, and starts from {@code newView}; null = this server does not lead. */
+    public void reset(@Nullable StateView newView) {
+        waiters.clear();
+        view = newView;
+        dropMatcher();
+    }
+
+    /** Follows the view that comes directly after the last one. Call it before reporting the view's evaluations. */
+    public void onView(StateView after) {
+        StateView before = Objects.requireNonNull(view);
+        view = after;
+        if (matcher == null) {
+            return;
+        }
+        if (changesRules(before, after) || FreedNodes.isRenumbered(before, after)) {
+            dropMatcher();
+        } else {
+            matcher.onView(before, after);
+        }
+    }
+
+    /**
+     * The job of a blocked evaluation begins to wait, or waits again after a planner's answer.
+     *
+     * @param failedUnder the claims under which that planner placed nothing; null if it did, or if none was woken
+     */
+    public void add(Evaluation blocked, @Nullable Claims failedUnder, long nowMs) {
+        Waiter waiter = waiters.computeIfAbsent(blocked.job(), unused -> new Waiter(blocked, nowMs));
+        if (waiter.evalId != blocked.id()) {
+            throw Invariant.broken("a job waits twice: evaluations", waiter.evalId, blocked.id());
+        }
+        // Capacity is not what such a job lacks, so nodes that are free already would not help it.
+        boolean waitsForTime = blocked.trigger() == Evaluation.Trigger.MAX_PLAN_ATTEMPTS
+                && DemandReader.isUnexplained(blocked)
+                && !waiter.isWoken;
+        waiter.row = blocked;
+        waiter.failedUnder = waitsForTime ? failureNow() : waiter.isOutdated ? null : failedUnder;
+        waiter.isWoken = false;
+        waiter.isOutdated = false;
+        if (matcher != null) {
+            matcher.enter(waiter);
+        }
+    }
+
+    /** The job waits no longer. */
+    public void remove(JobKey job) {
+        Waiter waiter = waiters.remove(job);
+        if (waiters.isEmpty()) {
+            dropMatcher();
+        } else if (waiter != null && matcher != null) {
+            matcher.leave(waiter);
+        }
+    }
+
+    /** The job is about to be planned; returns the index of the view that its planner needs. */
+    public long woken(JobKey job) {
+        Objects.requireNonNull(waiters.get(job)).isWoken = true;
+        return Objects.requireNonNull(view).index();
+    }
+
+    /** Number of waiting jobs, woken or not. */
+    public int size() {
+        return waiters.size();
+    }
+
+    /** An evaluation of this priority is about to be planned. */
+    public void onArrival(int priority) {
+        lowestArrival = Math.min(lowestArrival, priority);
+    }
+
+    /** The position from which the job of {@code evaluation} competes for claimed nodes; null if no job waits. */
+    public @Nullable QueuePosition positionOf(Evaluation evaluation) {
+        Waiter waiter = waiters.isEmpty() ? null : waiters.get(evaluation.job());
+        return waiter == null ? null : new QueuePosition(evaluation.priority(), waiter.position.firstEvalId());
+    }
+
+    /** Hands out what has become free, and wakes the jobs that get it. Returns what planners must use from now on. */
+    public @Nullable QueueView dispatch(long nowMs) {
+        if (waiters.isEmpty()) {
+            lowestArrival = Integer.MAX_VALUE;
+            published = null;
+            return null;
+        }
+        StateView current = Objects.requireNonNull(view);
+        if (matcher == null) {
+            matcher = new CapacityMatcher(current, waiters, wake);
+            published = null;
+        }
+        matcher.match(lowestArrival, nowMs);
+        if (published == null || published.view().index() != current.index() || matcher.haveClaimsChanged()) {
+            published = new QueueView(current, matcher.claims(nowMs));
+        }
+        return published;
+    }
+
+    /** How many index entries the queue has considered: its cost, independent of the machine. */
+    public long visitedCount() {
+        return visitedBefore + (matcher == null ? 0 : matcher.visitedCount());
+    }
+
+    /** As if a planner had just failed: only capacity that becomes free later wakes the waiter. */
+    private Claims failureNow() {
+        return new Claims(Objects.requireNonNull(view).index(), 0, new NodeClaim[0], false);
+    }
+
+    private void dropMatcher() {
+        visitedBefore = visitedCount();
+        matcher = null;
+    }
+
+    private static boolean changesRules(StateView before, StateView after) {
+        return before.level() != after.level()
+                || !before.config().preemption().equals(after.config().preemption())
+                || after.journal().keys().stream().anyMatch(QueueSettings::isStoredUnder);
+    }
+}

@@ -1,0 +1,190 @@
+package dev.steppe.queue;
+
+import dev.steppe.feasible.FeasibilityMemo;
+import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.model.job.Resources;
+import dev.steppe.planner.QueuePosition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The demands that still need grants, arranged so that finding the first one for a node does not depend on their
+ * number. Owned by {@link JobQueue}.
+ *
+ * <p>Demands that the same nodes are feasible for form a <em>lane</em>. Demands of a lane that are also of the same
+ * size form a <em>shape</em>: if its first demand cannot use a node, none can. A {@link SizeTree} holds the shapes of
+ * each lane, and another one the lanes of each <em>partition</em>, which is a namespace if namespaces have shares, and
+ * else the whole region.
+ */
+final class WaiterIndex {
+    private final TreeMap<String, SizeTree<Lane>> partitions = new TreeMap<>();
+    private final Map<LaneKey, Lane> lanes = new HashMap<>(); // look-up only, never iterated
+    private long visitedCount;
+
+    /** {@code requirements}: null for demands that any node may help. */
+    record LaneKey(
+            String partition,
+            FeasibilityMemo.@Nullable Requirements requirements,
+            int coreCount,
+            ReclaimRule reclaim) {}
+
+    /** {@code distinction}: a value that differs between demands whose placement depends on more than their size. */
+    record ShapeKey(Size amounts, @Nullable Object distinction) {}
+
+    private static final class Lane {
+        private final LaneKey key;
+        private final Demand.@Nullable Needs sample;
+        private final SizeTree<Shape> tree = new SizeTree<>();
+        private final Map<ShapeKey, Shape> shapes = new HashMap<>(); // look-up only, never iterated
+        private SizeTree.@Nullable Entry<Lane> entry;
+
+        Lane(Demand first) {
+            key = first.lane;
+            sample = first.needs;
+        }
+    }
+
+    private static final class Shape {
+        private final TreeSet<Demand> demands = new TreeSet<>(Demand.ORDER);
+        private SizeTree.@Nullable Entry<Shape> entry;
+    }
+
+    /** Adds the demand; returns whether it is the first of its shape. */
+    boolean add(Demand demand) {
+        Lane lane = lanes.computeIfAbsent(demand.lane, unused -> new Lane(demand));
+        Shape shape = lane.shapes.computeIfAbsent(demand.shape, unused -> new Shape());
+        shape.demands.add(demand);
+        boolean isFirst = shape.demands.lower(demand) == null;
+        if (isFirst) {
+            update(lane, shape, demand.shape);
+        }
+        return isFirst;
+    }
+
+    void remove(Demand demand) {
+        Lane lane = Objects.requireNonNull(lanes.get(demand.lane));
+        Shape shape = Objects.requireNonNull(lane.shapes.get(demand.shape));
+        shape.demands.remove(demand);
+        update(lane, shape, demand.shape);
+    }
+
+    /** The partitions that have demands, by name. */
+    Set<String> partitions() {
+        return partitions.keySet();
+    }
+
+    /**
+     * The first demand of the partition that the offer can take; null if there is none.
+     *
+     * @param last demands behind this position are ignored
+     * @param runMs so are demands that may run for longer
+     */
+    @Nullable
+    Demand first(String partition, NodeOffering offering, QueuePosition last, long runMs) {
+        Search search = new Search(offering, last, runMs);
+        Objects.requireNonNull(partitions.get(partition))
+                .search(offering.room(ReclaimRule.NONE).size(runMs), offering.nodeClass(), search);
+        return search.best;
+    }
+
+    /** How many tree entries all searches have considered: their cost, independent of the machine. */
+    long visitedCount() {
+        return visitedCount;
+    }
+
+    private void update(Lane lane, Shape shape, ShapeKey key) {
+        if (shape.demands.isEmpty()) {
+            lane.tree.remove(Objects.requireNonNull(shape.entry));
+            lane.shapes.remove(key);
+        } else if (shape.entry == null) {
+            shape.entry = lane.tree.add(shape, key.amounts(), shape.demands.first().waiter.position);
+        } else {
+            lane.tree.move(shape.entry, shape.demands.first().waiter.position);
+        }
+        update(lane);
+    }
+
+    private void update(Lane lane) {
+        SizeTree<Lane> partition = partitions.computeIfAbsent(lane.key.partition(), unused -> new SizeTree<>());
+        SizeTree.Entry<Shape> all = lane.tree.root();
+        SizeTree.Entry<Lane> entry = lane.entry;
+        if (all == null) {
+            partition.remove(Objects.requireNonNull(entry));
+            lanes.remove(lane.key);
+            if (partition.root() == null) {
+                partitions.remove(lane.key.partition());
+            }
+            return;
+        }
+        // A lane that reclaims may fit on a node that has nothing free.
+        Size least = lane.key.reclaim().isNone()
+                ? all.least()
+                : Size.of(Resources.NONE, all.least().runMs());
+        if (entry != null && entry.least().equals(least)) {
+            partition.move(entry, all.first());
+            return;
+        }
+        if (entry != null) {
+            partition.remove(entry);
+        }
+        lane.entry = partition.add(lane, least, all.first());
+    }
+
+    /** One search over lanes and their shapes. */
+    private final class Search implements SizeTree.Visitor<Lane> {
+        private final NodeOffering offering;
+        private final QueuePosition last;
+        private final long runMs;
+        private @Nullable Demand best;
+
+        Search(NodeOffering offering, QueuePosition last, long runMs) {
+            this.offering = offering;
+            this.last = last;
+            this.runMs = runMs;
+        }
+
+        @Override
+        public boolean wants(QueuePosition position) {
+            visitedCount++;
+            return best == null ? !last.isBefore(position) : position.isBefore(best.waiter.position);
+        }
+
+        @Override
+        public boolean visit(Lane lane) {
+            NodeRoom room = offering.room(lane.key.reclaim());
+            Demand.Needs sample = lane.sample;
+            if (sample != null) {
+                GroupFeasibility feasibility = offering.feasibility(sample);
+                if (!feasibility.meetsRequirements(offering.ordinal())) {
+                    return feasibility.nextClass(offering.nodeClass()) == offering.nodeClass();
+                }
+                if (!room.hasParts(sample)) {
+                    return true;
+                }
+            }
+            lane.tree.search(room.size(runMs), offering.nodeClass(), new ShapeSearch());
+            return true;
+        }
+
+        private final class ShapeSearch implements SizeTree.Visitor<Shape> {
+            @Override
+            public boolean wants(QueuePosition position) {
+                return Search.this.wants(position);
+            }
+
+            @Override
+            public boolean visit(Shape shape) {
+                Demand first = shape.demands.first();
+                if (offering.accepts(first)) {
+                    best = first;
+                }
+                return true;
+            }
+        }
+    }
+}

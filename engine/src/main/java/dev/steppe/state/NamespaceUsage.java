@@ -1,0 +1,47 @@
+package dev.steppe.state;
+
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Usage;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the live allocations of each namespace use. It is derived from the state, and no part of it: its owner builds it
+ * when a rule first needs it, and reports every change from then on. Used by one thread.
+ */
+public final class NamespaceUsage {
+    private final Map<String, Usage> byNamespace = new HashMap<>(); // look-up only, never iterated
+
+    private NamespaceUsage() {}
+
+    /** The usage in {@code state}. Reads every live allocation. */
+    public static NamespaceUsage of(StateReads state) {
+        NamespaceUsage usage = new NamespaceUsage();
+        state.allocations().forEachOpen(live -> usage.change(null, live));
+        return usage;
+    }
+
+    /** The usage of one namespace. */
+    public Usage in(String namespace) {
+        return byNamespace.getOrDefault(namespace, Usage.NONE);
+    }
+
+    /** An allocation was written; {@code before} is null if it is new. */
+    public void change(@Nullable Allocation before, Allocation now) {
+        boolean wasLive = before != null && !before.isTerminal();
+        if (wasLive == now.isTerminal()) {
+            add(now.slot().job().namespace(), Usage.of(now).times(wasLive ? -1 : 1));
+        }
+    }
+
+    /** Adds amounts that no allocation has yet; negative amounts take them back. */
+    public void add(String namespace, Usage amounts) {
+        Usage sum = in(namespace).plus(amounts);
+        if (sum.equals(Usage.NONE)) {
+            byNamespace.remove(namespace);
+        } else {
+            byNamespace.put(namespace, sum);
+        }
+    }
+}

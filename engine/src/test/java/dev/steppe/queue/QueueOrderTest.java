@@ -1,0 +1,172 @@
+package dev.steppe.queue;
+
+import static dev.steppe.queue.QueueWorld.batch;
+import static dev.steppe.queue.QueueWorld.node;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.command.Command;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Who gets freed capacity, and what that costs. */
+final class QueueOrderTest {
+    private final QueueWorld world = new QueueWorld();
+
+    @Test
+    void startsWaitingJobsByPriorityThenAge() {
+        world.register(node("n", 1));
+        world.run(batch("first", 1, 1), batch("old", 1, 1), batch("young", 1, 1));
+        world.run(batch("urgent", 1, 1).withPriority(60), batch("idle", 1, 1).withPriority(40));
+        assertEquals(List.of("urgent", "old", "young", "idle"), drain());
+    }
+
+    @Test
+    void keepsTheAgeOfAJobThatIsEvaluatedAgainAndThroughAChangeOfLeader() {
+        world.register(node("n", 1));
+        world.run(batch("first", 1, 1), batch("old", 1, 1), batch("young", 1, 1));
+        world.apply(new Command.EvaluateJob(JobKey.of("old"), false));
+        world.settle();
+        world.changeLeader();
+        assertEquals("old", world.blocked().get(1).job().id(), "its blocked evaluation is the newer one");
+        assertEquals(List.of("old", "young"), drain());
+    }
+
+    @Test
+    void plansOnlyTheJobsThatTheFreedCapacityIsEnoughFor() {
+        world.register(node("n", 3));
+        world.run(batch("first", 1, 3));
+        IntStream.range(0, 50).forEach(i -> world.run(batch("w" + i, 1, 1)));
+        int attemptCount = world.attemptCount();
+        world.finish("first");
+        assertEquals(Set.of("w0", "w1", "w2"), world.running());
+        assertEquals(3, world.attemptCount() - attemptCount);
+    }
+
+    @Test
+    void writesNothingWhenAWokenJobBlocksAgain() {
+        world.register(node("n", 2));
+        world.run(batch("first", 1, 2), apart("gang"));
+        long index = world.view().index();
+        int attemptCount = world.attemptCount();
+        world.finish("first");
+        assertEquals(1, world.attemptCount() - attemptCount);
+        assertEquals(index + 1, world.view().index(), "the report alone");
+    }
+
+    @Test
+    void triesOneOfManyEqualAllAtOnceJobs() {
+        world.register(node("n", 2));
+        world.run(batch("first", 1, 2));
+        IntStream.range(0, 20).forEach(i -> world.run(apart("gang" + i)));
+        int attemptCount = world.attemptCount();
+        world.finish("first");
+        assertEquals(1, world.attemptCount() - attemptCount);
+        world.register(node("other", 1));
+        world.settle();
+        assertEquals(Set.of("gang0"), world.running());
+    }
+
+    @Test
+    void doesNotWakeAnAllAtOnceJobThatTheFleetHasNoRoomFor() {
+        world.register(node("n", 2));
+        world.run(
+                batch("first", 2, 1),
+                batch("gang", 2, 1).toBuilder().allAtOnce(true).build());
+        int attemptCount = world.attemptCount();
+        world.finish("first");
+        assertEquals(attemptCount, world.attemptCount());
+        world.finish("first");
+        assertEquals(Set.of("gang"), world.running());
+    }
+
+    /** Two allocations on two nodes, or none: only a planner finds out that one node is not enough. */
+    private static Job apart(String id) {
+        return batch(id, 2, 1).toBuilder()
+                .allAtOnce(true)
+                .constraints(List.of(new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true")))
+                .build();
+    }
+
+    @Test
+    void plansOnlyTheJobsThatFitAfterAChangeOfLeader() {
+        world.register(node("n", 1));
+        IntStream.range(0, 50).forEach(i -> world.run(batch("w" + i, 1, 1)));
+        world.end(world.live("w0").get(0));
+        int attemptCount = world.attemptCount();
+        world.changeLeader();
+        world.settle();
+        assertEquals(Set.of("w1"), world.running());
+        assertEquals(1, world.attemptCount() - attemptCount);
+    }
+
+    @Test
+    void keepsAnArrivalFromCapacityThatTheQueueHasNotSeenYet() {
+        world.register(node("n", 1));
+        world.run(batch("first", 1, 1), batch("waiting", 1, 1));
+        world.submit(batch("arrival", 1, 1));
+        world.step(0);
+        world.end(world.live("first").get(0));
+        world.step(1);
+        world.settle();
+        assertEquals(Set.of("waiting"), world.running());
+    }
+
+    @Test
+    void letsAMoreImportantArrivalGoFirst() {
+        world.register(node("n", 1));
+        world.run(batch("first", 1, 1), batch("waiting", 1, 1));
+        world.end(world.live("first").get(0));
+        world.submit(batch("arrival", 1, 1).withPriority(60));
+        List.of(0, 0, 2, 2).forEach(world::step);
+        world.settle();
+        assertEquals(Set.of("arrival"), world.running());
+    }
+
+    /** Half of the shapes need much CPU and half much memory, so the least amounts of both together fit anywhere. */
+    @Test
+    void searchesAsLittleAmongManyShapesAsAmongFew() {
+        long few = visitsForOneEnd(20);
+        long many = visitsForOneEnd(2_000);
+        assertTrue(many <= 3 * few, () -> many + " entries visited, and " + few + " in the short queue");
+    }
+
+    private static long visitsForOneEnd(int shapeCount) {
+        QueueWorld world = new QueueWorld();
+        world.register(Node.of("n", "dc1", new Resources(10_000, 10_000, 100_000)));
+        world.run(sized("large", 9_000, 9_000), sized("small", 1_000, 1_000));
+        for (int i = 0; i < shapeCount; i++) {
+            world.run(i % 2 == 0 ? sized("w" + i, 2_000 + i, 100) : sized("w" + i, 100, 2_000 + i));
+        }
+        world.run(sized("last", 1_000, 1_000));
+        long visitedCount = world.broker.queueVisitedCount();
+        world.finish("small");
+        assertEquals(Set.of("large", "last"), world.running());
+        return world.broker.queueVisitedCount() - visitedCount;
+    }
+
+    private static Job sized(String id, int cpuMhz, int memoryMb) {
+        return Job.batch(id, TaskGroup.of("g", 1, Task.of("t", "exec", cpuMhz, memoryMb)));
+    }
+
+    /** Ends the only allocation again and again; returns the jobs in the order of their starts. */
+    private List<String> drain() {
+        List<String> started = new ArrayList<>();
+        while (!world.blocked().isEmpty()) {
+            world.end(world.live().get(0));
+            world.settle();
+            started.addAll(world.running());
+        }
+        return started;
+    }
+}

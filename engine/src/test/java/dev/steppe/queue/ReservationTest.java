@@ -1,0 +1,166 @@
+package dev.steppe.queue;
+
+import static dev.steppe.queue.QueueWorld.batch;
+import static dev.steppe.queue.QueueWorld.limited;
+import static dev.steppe.queue.QueueWorld.node;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.command.Command;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A job that smaller ones would starve holds nodes, and those use them only if they end in time. */
+final class ReservationTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final ReservationConfig AT_ONCE = new ReservationConfig(0, false);
+
+    private final QueueWorld world = new QueueWorld();
+
+    @Test
+    void letsSmallJobsPassWithoutASetting() {
+        world.register(node("n", 2));
+        world.run(batch("first", 2, 1), batch("large", 1, 2).withPriority(90), batch("small", 1, 1));
+        world.finish("first");
+        assertEquals(Set.of("first", "small"), world.running());
+    }
+
+    @Test
+    void holdsANodeAgainstLowerPrioritiesOnly() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("n", 3));
+        world.run(batch("first", 1, 1), batch("large", 1, 3).withPriority(90));
+        world.run(batch("lower", 1, 1), batch("equal", 1, 1).withPriority(90));
+        assertEquals(Set.of("first", "equal"), world.running());
+        assertEquals(
+                Map.of("reserved for a job ahead in the queue", 1),
+                world.blocked().get(1).failures().get(0).exhaustedBy());
+        world.finish("first");
+        world.finish("equal");
+        assertEquals(Set.of("large"), world.running());
+    }
+
+    @Test
+    void waitsForAServiceOnlyAfterTheStatedTime() {
+        world.reserve(new ReservationConfig(MINUTE_MS, true));
+        world.register(node("n", 2));
+        world.run(
+                batch("web", 1, 1).withType(JobType.SERVICE),
+                batch("large", 1, 2).withPriority(90));
+        world.run(batch("small", 1, 1));
+        assertEquals(Map.of(), world.reservations());
+        world.pass(MINUTE_MS);
+        world.settle();
+        assertEquals(Map.of("n", "large"), world.reservations());
+    }
+
+    @Test
+    void countsTheWaitAcrossAChangeOfLeader() {
+        world.reserve(new ReservationConfig(MINUTE_MS, false));
+        world.register(node("n", 2));
+        world.run(batch("first", 1, 1), batch("large", 1, 2));
+        world.pass(MINUTE_MS - 1);
+        world.changeLeader();
+        world.settle();
+        assertEquals(Map.of(), world.reservations());
+        world.pass(1);
+        world.settle();
+        assertEquals(Map.of("n", "large"), world.reservations());
+    }
+
+    @Test
+    void backfillsOnlyJobsThatEndInTime() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 4));
+        world.run(limited(batch("first", 1, 1), 10 * MINUTE_MS), limited(batch("second", 1, 2), 5 * MINUTE_MS));
+        world.pass(4 * MINUTE_MS);
+        world.run(batch("large", 1, 4), batch("unlimited", 1, 1), limited(batch("long", 1, 1), 7 * MINUTE_MS));
+        world.run(limited(batch("short", 1, 1), 6 * MINUTE_MS), limited(batch("queued", 1, 1), 2 * MINUTE_MS));
+        assertEquals(Set.of("first", "second", "short"), world.running());
+        world.finish("second");
+        assertEquals(Set.of("first", "short", "queued"), world.running());
+    }
+
+    @Test
+    void backfillsNothingWhileTheStartIsUnknown() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 2));
+        world.run(batch("first", 1, 1), batch("large", 1, 2), limited(batch("short", 1, 1), 1_000));
+        assertEquals(Set.of("first"), world.running());
+    }
+
+    @Test
+    void holdsOnlyTheNodeThatIsFreeFirst() {
+        world.reserve(AT_ONCE);
+        world.register(node("slow", 4));
+        world.run(limited(batch("long", 1, 2.5), 60 * MINUTE_MS));
+        world.register(node("quick", 4));
+        world.run(limited(batch("short", 1, 3), MINUTE_MS), batch("large", 1, 4), batch("small", 1, 1));
+        assertEquals(Map.of("quick", "large"), world.reservations());
+        assertEquals("slow", world.live("small").get(0).nodeId());
+    }
+
+    @Test
+    void holdsNothingForAJobThatCouldNeverFit() {
+        world.reserve(AT_ONCE);
+        world.register(node("a", 2), node("b", 2));
+        Constraint elsewhere = new Constraint("${node.datacenter}", Constraint.Operator.EQUAL, "dc2");
+        IntStream.range(0, 10).forEach(i -> world.run(batch("huge" + i, 1, 3)));
+        world.run(batch("gang", 3, 2).toBuilder().allAtOnce(true).build());
+        world.run(batch("picky", 1, 1).withConstraints(List.of(elsewhere)), batch("small", 2, 1.5));
+        assertEquals(Map.of(), world.reservations());
+        world.run(batch("large", 1, 2));
+        assertEquals(List.of("large"), List.copyOf(world.reservations().values()));
+    }
+
+    @Test
+    void holdsNodesForAllOfAnAllAtOnceJob() {
+        world.reserve(AT_ONCE);
+        world.register(node("a", 2), node("b", 2));
+        world.run(
+                batch("first", 4, 1),
+                batch("gang", 4, 1).toBuilder().allAtOnce(true).build(),
+                batch("small", 9, 1));
+        IntStream.range(0, 4).forEach(i -> world.finish("first"));
+        assertEquals(Set.of("gang"), world.running());
+    }
+
+    @Test
+    void givesTheNodeBackWhenItsHolderIsStopped() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 2));
+        world.run(batch("first", 1, 1), batch("large", 1, 2), batch("small", 1, 1));
+        world.apply(new Command.StopJob(JobKey.of("large")));
+        world.settle();
+        assertEquals(Set.of("first", "small"), world.running());
+    }
+
+    @Test
+    void followsTheSettingOfThePool() {
+        world.reserve(AT_ONCE);
+        world.write(QueueSettings.OF_POOLS.put("free", ReservationConfig.OFF, Command.ANY_INDEX));
+        world.register(node("n", 2), node("f", 2).toBuilder().nodePool("free").build());
+        for (String pool : List.of("default", "free")) {
+            world.run(
+                    batch("first-" + pool, 1, 1).withNodePool(pool),
+                    batch(pool, 1, 2).withNodePool(pool));
+        }
+        assertEquals(Map.of("n", "default"), world.reservations());
+    }
+
+    @Test
+    void letsAServiceOnAReservedNodeBeUpdated() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 2));
+        world.run(batch("web", 1, 1).withType(JobType.SERVICE), batch("large", 1, 2));
+        world.run(batch("web", 1, 0.5).withType(JobType.SERVICE));
+        assertEquals(1, world.live("web").get(0).origin().jobVersion());
+    }
+}

@@ -1,0 +1,94 @@
+package dev.steppe.queue;
+
+import static dev.steppe.queue.QueueWorld.batch;
+import static dev.steppe.queue.QueueWorld.node;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.command.Command;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Namespaces with weights share a full fleet by their dominant resources. */
+final class SharesTest {
+    private final QueueWorld world = new QueueWorld();
+    private final SplittableRandom random = new SplittableRandom(1);
+
+    @Test
+    void convergesOnAQuarterAndThreeQuartersAsJobsEnd() {
+        weigh(1, 3);
+        world.reserve(new ReservationConfig(0, true));
+        IntStream.range(0, 10).forEach(i -> world.register(node("n" + i, 10)));
+        for (String namespace : List.of("a", "b")) {
+            IntStream.range(0, 400).forEach(i -> world.run(in(namespace, batch("j" + i, 1, 1))));
+        }
+        assertEquals(100, liveIn("a"));
+        for (int round = 0; round < 30; round++) {
+            List<Allocation> live = new ArrayList<>(world.live());
+            IntStream.range(0, 10).forEach(i -> world.end(live.remove(random.nextInt(live.size()))));
+            world.settle();
+        }
+        assertEquals(25, liveIn("a"), 2);
+        assertEquals(75, liveIn("b"), 2);
+    }
+
+    @Test
+    void dividesNewNodesBetweenTwoLargeJobs() {
+        weigh(1, 3);
+        world.run(in("a", batch("large", 500, 1)), in("b", batch("large", 500, 1)));
+        world.register(IntStream.range(0, 10).mapToObj(i -> node("n" + i, 10)).toArray(Node[]::new));
+        world.settle();
+        assertEquals(25, liveIn("a"), 2);
+        assertEquals(75, liveIn("b"), 2);
+    }
+
+    /** The example of the paper that introduced dominant-resource fairness. */
+    @Test
+    void equalisesTheDominantResourceOfEachNamespace() {
+        weigh(1, 1);
+        world.run(
+                in("a", Job.batch("memory", TaskGroup.of("g", 9, Task.of("t", "exec", 1_000, 4_000)))),
+                in("b", Job.batch("cpu", TaskGroup.of("g", 9, Task.of("t", "exec", 3_000, 1_000)))));
+        world.register(Node.of("n", "dc1", new Resources(9_000, 18_000, 100_000)));
+        world.settle();
+        assertEquals(List.of(3, 2), List.of(liveIn("a"), liveIn("b")));
+    }
+
+    @Test
+    void servesAHigherPriorityBeforeASmallerShare() {
+        weigh(1, 3);
+        world.register(node("n", 2));
+        world.run(in("a", batch("first", 2, 1)), in("b", batch("fair", 1, 1)));
+        world.run(in("a", batch("urgent", 1, 1).withPriority(60)));
+        world.end(world.live().get(0));
+        world.settle();
+        assertEquals(Set.of("first", "urgent"), world.running());
+    }
+
+    private void weigh(int a, int b) {
+        world.write(QueueSettings.WEIGHTS.put("a", a, Command.ANY_INDEX));
+        world.write(QueueSettings.WEIGHTS.put("b", b, Command.ANY_INDEX));
+    }
+
+    private int liveIn(String namespace) {
+        return (int) world.live().stream()
+                .filter(live -> live.slot().job().namespace().equals(namespace))
+                .count();
+    }
+
+    private static Job in(String namespace, Job job) {
+        return job.toBuilder().key(new JobKey(namespace, job.key().id())).build();
+    }
+}

@@ -1,0 +1,62 @@
+package dev.steppe.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.planner.QueuePosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+/** The tree finds what a scan of all values finds. */
+final class SizeTreeTest {
+    private record Value(Size size, int nodeClass, long age) {}
+
+    @Property(tries = 100)
+    void findsTheFirstValueThatFits(@ForAll long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        SizeTree<Value> tree = new SizeTree<>();
+        List<Value> values = new ArrayList<>();
+        List<SizeTree.Entry<Value>> entries = new ArrayList<>();
+        for (int step = 0; step < 200; step++) {
+            if (values.isEmpty() || random.nextInt(3) > 0) {
+                Value value = new Value(randomSize(random), random.nextInt(3), random.nextLong(Long.MAX_VALUE));
+                values.add(value);
+                entries.add(tree.add(value, value.size(), new QueuePosition(0, value.age())));
+            } else {
+                int gone = random.nextInt(values.size());
+                values.remove(gone);
+                tree.remove(entries.remove(gone));
+            }
+            Size room = randomSize(random);
+            int nodeClass = random.nextInt(3);
+            long expected = values.stream()
+                    .filter(value -> room.covers(value.size()) && value.nodeClass() == nodeClass)
+                    .mapToLong(Value::age)
+                    .reduce(Long.MAX_VALUE, Math::min);
+            assertEquals(expected, first(tree, room, nodeClass));
+        }
+    }
+
+    private static long first(SizeTree<Value> tree, Size room, int nodeClass) {
+        long[] best = {Long.MAX_VALUE};
+        tree.search(room, nodeClass, new SizeTree.Visitor<>() {
+            @Override
+            public boolean wants(QueuePosition position) {
+                return position.firstEvalId() < best[0];
+            }
+
+            @Override
+            public boolean visit(Value value) {
+                best[0] = value.nodeClass() == nodeClass ? value.age() : best[0];
+                return value.nodeClass() == nodeClass;
+            }
+        });
+        return best[0];
+    }
+
+    private static Size randomSize(SplittableRandom random) {
+        return new Size(random.nextInt(4), random.nextInt(100_000), 0, random.nextBoolean() ? Size.UNLIMITED : 1_000);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.steppe.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.command.Command;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.need.VolumeAsk;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.volume.Volume;
+import dev.steppe.planner.EngineWorld;
+import dev.steppe.reconcile.JobFixture;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** What wakes a blocked job, and what does not, through broker and planner. */
+final class WakeUpTest {
+    private final QueueWorld world = new QueueWorld();
+
+    @Test
+    void wakesABlockedJobWhenANodeJoins() {
+        world.register(EngineWorld.node("n1", 500));
+        Job job = submit(web(2));
+        assertEquals(1, world.live(job.key().id()).size());
+        world.register(EngineWorld.node("tiny", 400));
+        assertEquals(0, answerAll(), "too small for anything");
+        world.register(EngineWorld.node("n2", 500));
+        assertEquals(1, answerAll());
+        assertEquals(2, world.live(job.key().id()).size());
+    }
+
+    @Test
+    void wakesABlockedJobWhenAnAllocationEnds() {
+        world.register(EngineWorld.node("n1", 500));
+        Job first = submit(JobFixture.job("first", JobFixture.group("web", 1, Update.NONE, "a")));
+        Job second = submit(web(1));
+        assertEquals(0, world.live(second.key().id()).size());
+        Allocation ending = world.live(first.key().id()).get(0);
+        world.apply(new Command.StopJob(first.key()));
+        answerAll();
+        world.end(ending);
+        answerAll();
+        assertEquals(1, world.live(second.key().id()).size());
+    }
+
+    /** The old version's 500 MHz are freed with it: 400 more are enough for an allocation of 900. */
+    @Test
+    void wakesAnUpdateThatWouldFreeItsPredecessorsSpace() {
+        world.register(EngineWorld.node("n1", 1_000));
+        Job other = submit(JobFixture.job("other", withCpu(400)));
+        submit(web(1));
+        Job larger = submit(JobFixture.job("web", withCpu(900)));
+        assertEquals(0, world.live(larger.key().id()).get(0).origin().jobVersion());
+        world.apply(new Command.StopJob(other.key()));
+        answerAll();
+        assertEquals(1, world.live(larger.key().id()).get(0).origin().jobVersion());
+    }
+
+    private static TaskGroup withCpu(int cpuMhz) {
+        return JobFixture.group("web", 1, Update.NONE, "a").withTasks(List.of(Task.of("server", "exec", cpuMhz, 256)));
+    }
+
+    @Test
+    void wakesNobodyForAClassThatIsRuledOut() {
+        Constraint linux = new Constraint("${attr.kernel.name}", Constraint.Operator.EQUAL, "linux");
+        Job job = JobFixture.job("web", List.of("*"), List.of(linux), JobFixture.group("web", 1, Update.NONE, "a"));
+        world.register(windows("w1"));
+        submit(job);
+        world.register(windows("w2"));
+        assertEquals(0, answerAll());
+        world.register(EngineWorld.node("n1", 500));
+        assertEquals(1, answerAll());
+        assertEquals(1, world.live(job.key().id()).size());
+    }
+
+    /** Case X09. */
+    @Test
+    void wakesABlockedJobWhenItsVolumeIsRegistered() {
+        Node plain = EngineWorld.node("n1", 4_000);
+        TreeMap<String, Equipment.Plugin> plugins = new TreeMap<>();
+        plugins.put("ebs", new Equipment.Plugin(true, 0, new TreeMap<>()));
+        Equipment bare = Equipment.PLAIN;
+        Equipment equipment = new Equipment(
+                bare.drivers(),
+                bare.cores(),
+                bare.devices(),
+                bare.networks(),
+                bare.ports(),
+                bare.volumes(),
+                plugins,
+                0);
+        world.register(new Node(
+                plain.id(),
+                plain.name(),
+                plain.datacenter(),
+                plain.nodeClass(),
+                plain.attributes(),
+                plain.meta(),
+                plain.capacity(),
+                plain.nodePool(),
+                equipment));
+        VolumeAsk ask = new VolumeAsk("data", VolumeAsk.Kind.CSI, "data", false, "", "", false, false);
+        TaskGroup group = JobFixture.group("web", 1, Update.NONE, "a");
+        Job job = submit(JobFixture.job(
+                "web",
+                group.with(
+                        group.preferences(),
+                        group.policies(),
+                        new GroupNeeds(NetworkAsk.NONE, List.of(ask), false, false))));
+        assertEquals(0, world.live(job.key().id()).size());
+        world.apply(new Command.PutVolume(new Volume(
+                "default", "data", Volume.Kind.CSI, "data", "ebs", true, true, true, List.of(), List.of(), List.of())));
+        assertEquals(1, answerAll());
+        assertEquals(1, world.live(job.key().id()).size());
+    }
+
+    private static Job web(int count) {
+        return JobFixture.job("web", JobFixture.group("web", count, Update.NONE, "a"));
+    }
+
+    private static Node windows(String id) {
+        Node plain = EngineWorld.node(id, 4_000);
+        TreeMap<String, String> attributes = new TreeMap<>();
+        attributes.put("kernel.name", "windows");
+        return new Node(id, id, "dc1", "c1", attributes, new TreeMap<>(), plain.capacity());
+    }
+
+    private Job submit(Job job) {
+        world.submit(job);
+        answerAll();
+        return job;
+    }
+
+    /** Returns the number of attempts. */
+    private int answerAll() {
+        int attemptCount = world.attemptCount();
+        world.settle();
+        return world.attemptCount() - attemptCount;
+    }
+}
