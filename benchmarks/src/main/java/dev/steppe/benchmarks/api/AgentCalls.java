@@ -36,6 +36,10 @@ final class AgentCalls {
         return send("PUT", path, body);
     }
 
+    Reply delete(String path) throws IOException, InterruptedException {
+        return send("DELETE", path, "");
+    }
+
     private Reply send(String method, String path, String body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
                 .method(method, BodyPublishers.ofString(body))

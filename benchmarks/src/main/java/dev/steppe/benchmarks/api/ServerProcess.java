@@ -1,5 +1,6 @@
 package dev.steppe.benchmarks.api;
 
+import java.nio.file.attribute.PosixFilePermissions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,7 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A server of Steppe or Nomad in a process of its own, on loopback, with an empty directory that goes with it. A
+ * An agent of Steppe or Nomad in a process of its own, on loopback, with an empty directory that goes with it. A
  * program is a {@code steppe.jar}, the launcher {@code steppe} of a package, or {@code nomad}.
  */
 final class ServerProcess implements AutoCloseable {
@@ -28,6 +29,35 @@ final class ServerProcess implements AutoCloseable {
               enabled = true
               bootstrap_expect = 1
             }
+            """;
+    private static final String CLIENT = """
+            client {
+              enabled = true
+              servers = [%s]
+              %s
+            }
+            plugin "raw_exec" {
+              config { enabled = true }
+            }
+            """;
+    /** Keeps Nomad from looking for clouds, and from copying all of /usr for each task of exec. */
+    private static final String NOMAD_CLIENT = """
+            network_interface = "lo"
+            cpu_total_compute = 8000
+            options = {
+              "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean,consul,vault,cni,bridge"
+              "driver.allowlist" = "raw_exec,exec"
+            }
+            chroot_env = {
+              "/bin/true" = "/bin/true"
+              "/bin/sleep" = "/bin/sleep"
+              "/etc/passwd" = "/etc/passwd"
+              "/lib64" = "/lib64"
+              "/lib/x86_64-linux-gnu/libc.so.6" = "/lib/x86_64-linux-gnu/libc.so.6"
+              "/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2" = "/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2"
+            }
+            """;
+    private static final String NOMAD_AGENT = """
             advertise {
               http = "127.0.0.1"
               rpc = "127.0.0.1"
@@ -47,11 +77,13 @@ final class ServerProcess implements AutoCloseable {
     private static final int PORT_COUNT = 300;
 
     private final Path directory;
+    private final int port;
     private final Process process;
     private final AgentCalls calls;
 
     private ServerProcess(Path directory, int port, List<String> command) throws IOException {
         this.directory = directory;
+        this.port = port;
         calls = new AgentCalls("http://127.0.0.1:" + port);
         process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -61,7 +93,32 @@ final class ServerProcess implements AutoCloseable {
 
     /** The only server of a region without nodes; returns when it leads. */
     static ServerProcess withoutNodes(Path program) throws IOException, InterruptedException {
-        Path directory = Files.createTempDirectory("steppe-submissions");
+        return configured(program, server(program));
+    }
+
+    /** The only server of a region, which is also its only client. */
+    static ServerProcess withClient(Path program) throws IOException, InterruptedException {
+        return configured(program, server(program) + client(program, ""));
+    }
+
+    /** An agent that is only a client; returns when it reaches the leader. */
+    static ServerProcess clientOf(ServerProcess server, Path program) throws IOException, InterruptedException {
+        return configured(program, client(program, "\"127.0.0.1:" + (server.port + 1) + "\""));
+    }
+
+    private static String server(Path program) {
+        return program.endsWith("nomad") ? NOMAD_SERVER : STEPPE_SERVER;
+    }
+
+    private static String client(Path program, String servers) {
+        return CLIENT.formatted(servers, program.endsWith("nomad") ? NOMAD_CLIENT : "");
+    }
+
+    private static ServerProcess configured(Path program, String roles) throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("steppe-agent");
+        for (Path entered : List.of(directory, Files.createDirectory(directory.resolve("data")))) {
+            Files.setPosixFilePermissions(entered, PosixFilePermissions.fromString("rwxr-xr-x")); // by users of tasks
+        }
         int port = freePort();
         String settings = String.format(Locale.ROOT, """
                 bind_addr = "127.0.0.1"
@@ -73,7 +130,7 @@ final class ServerProcess implements AutoCloseable {
                 }
                 """, directory.resolve("data"), port, port + 1, port + 2);
         Path config = Files.writeString(
-                directory.resolve("agent.hcl"), settings + (program.endsWith("nomad") ? NOMAD_SERVER : STEPPE_SERVER));
+                directory.resolve("agent.hcl"), settings + roles + (program.endsWith("nomad") ? NOMAD_AGENT : ""));
         return start(directory, port, command(program, "agent", "--config", config.toString()));
     }
 
@@ -154,14 +211,44 @@ final class ServerProcess implements AutoCloseable {
         return process.pid();
     }
 
+    /** The agent, its descendants, and the processes that it has detached, which name its directory. */
+    List<ProcessHandle> processes() {
+        Stream<ProcessHandle> detached = ProcessHandle.allProcesses()
+                .filter(other -> commandLine(other).contains(directory.toString()));
+        return Stream.concat(process.descendants(), detached).distinct().toList();
+    }
+
+    private static String commandLine(ProcessHandle process) {
+        return process.info().commandLine().orElse("");
+    }
+
     /** Processor time of all threads so far, those of compiler and collector included. */
     long processorNs() {
         return process.info().totalCpuDuration().orElseThrow().toNanos();
     }
 
+    /** Clients mount the secrets of tasks, and Nomad their shared directory as well. */
+    private void unmount() throws IOException {
+        Path table = Path.of("/proc/self/mounts");
+        List<String> command = new ArrayList<>();
+        for (String line : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+            String point = line.split(" ", -1)[1];
+            if (point.startsWith(directory + "/")) {
+                command.add(0, point);
+            }
+        }
+        if (!command.isEmpty()) {
+            command.addAll(0, List.of("umount", "--lazy"));
+            new ProcessBuilder(command).inheritIO().start().onExit().join();
+        }
+    }
+
     @Override
     public void close() throws IOException {
+        List<ProcessHandle> helpers = process.descendants().toList();
         process.destroyForcibly().onExit().join();
+        helpers.forEach(ProcessHandle::destroyForcibly);
+        unmount();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
