@@ -31,6 +31,11 @@ final class AllocationStore {
     private static final System.Logger LOG = System.getLogger(AllocationStore.class.getName());
     private static final String ASSIGNMENT = "assignment";
     private static final List<String> SLOTS = List.of("progress-0", "progress-1");
+    /**
+     * Slots are padded to almost a block. A file's length and its data reach the disk at different times, so a power
+     * cut would tear both slots if every write changed the length.
+     */
+    private static final int SLOT_STEP_BYTES = 4_000;
 
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -80,7 +85,7 @@ final class AllocationStore {
         this.files = files;
     }
 
-    /** Writes the assignment, to survive a power cut as well. */
+    /** Writes the assignment, to survive a power cut as well; a new one from a second later on. */
     void save(AssignedAllocation allocation) throws IOException {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         WireWriter writer = new WireWriter(buffer).begin(buffer, 0);
@@ -93,10 +98,9 @@ final class AllocationStore {
         String name = allocation.id().toString();
         long sequence = sequences.merge(name, 1L, Long::sum);
         byte[] json = JSON.writeValueAsBytes(progress);
-        byte[] content = ByteBuffer.allocate(Long.BYTES + json.length)
-                .putLong(sequence)
-                .put(json)
-                .array();
+        byte[] content = new byte[((Long.BYTES + json.length) / SLOT_STEP_BYTES + 1) * SLOT_STEP_BYTES];
+        Arrays.fill(content, (byte) ' ');
+        ByteBuffer.wrap(content).putLong(sequence).put(json);
         files.write(name, SLOTS.get((int) (sequence % 2)), content, false);
     }
 

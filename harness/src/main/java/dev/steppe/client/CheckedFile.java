@@ -23,12 +23,7 @@ final class CheckedFile {
      * @param isForced whether a power cut keeps it as well
      */
     static void write(Path file, byte[] content, boolean isForced) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length);
-        bytes.putInt(MAGIC)
-                .putInt(content.length)
-                .putInt(checksum(content))
-                .put(content)
-                .flip();
+        ByteBuffer bytes = framed(content);
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel = FileChannel.open(
                 fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
@@ -40,6 +35,29 @@ final class CheckedFile {
             }
         }
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /**
+     * Writes over {@code file} in place, which spares the file system a new file, and a flush for the rename. A crash
+     * may leave it damaged.
+     */
+    static void overwrite(Path file, byte[] content) throws IOException {
+        ByteBuffer bytes = framed(content);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+            channel.truncate(bytes.limit());
+        }
+    }
+
+    private static ByteBuffer framed(byte[] content) {
+        return ByteBuffer.allocate(HEADER_BYTES + content.length)
+                .putInt(MAGIC)
+                .putInt(content.length)
+                .putInt(checksum(content))
+                .put(content)
+                .flip();
     }
 
     /** The content; throws if the file is not there, or not as it was written. */

@@ -1,16 +1,27 @@
 package dev.steppe.client;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The records of a client on its disk, as {@link CheckedFile}s. */
 final class RecordDirectory implements RecordFiles {
+    private static final System.Logger LOG = System.getLogger(RecordDirectory.class.getName());
+    private static final long FORCE_DELAY_MS = 1_000;
+
     private final Path directory;
+    private final List<Path> unforced = new ArrayList<>();
 
     /** @param directory is created; only the client's user can read it */
     RecordDirectory(Path directory) throws IOException {
@@ -38,7 +49,40 @@ final class RecordDirectory implements RecordFiles {
         if (!Files.isDirectory(own)) {
             Files.createDirectories(own);
         }
-        CheckedFile.write(own.resolve(file), content, isForced);
+        Path path = own.resolve(file);
+        if (!isForced) {
+            CheckedFile.overwrite(path, content);
+        } else if (Files.exists(path)) {
+            CheckedFile.write(path, content, true);
+        } else {
+            CheckedFile.write(path, content, false);
+            forceSoon(path);
+        }
+    }
+
+    /** A new record replaces nothing that a power cut could take with it, so no start waits for the disk. */
+    private synchronized void forceSoon(Path file) {
+        if (unforced.isEmpty()) {
+            CompletableFuture.delayedExecutor(FORCE_DELAY_MS, TimeUnit.MILLISECONDS)
+                    .execute(this::forceAll);
+        }
+        unforced.add(file);
+    }
+
+    private synchronized List<Path> takeUnforced() {
+        List<Path> files = List.copyOf(unforced);
+        unforced.clear();
+        return files;
+    }
+
+    private void forceAll() {
+        for (Path file : takeUnforced()) {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                channel.force(true);
+            } catch (IOException e) {
+                LOG.log(e instanceof NoSuchFileException ? Level.DEBUG : Level.WARNING, file + " was not forced", e);
+            }
+        }
     }
 
     @Override

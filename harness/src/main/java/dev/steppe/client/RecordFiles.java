@@ -13,9 +13,10 @@ public interface RecordFiles {
     Optional<byte[]> read(String folder, String file) throws IOException;
 
     /**
-     * Creates or replaces a file. A crash of the process leaves the old content or the new.
+     * Creates or replaces a file.
      *
-     * @param isForced whether the file survives a power cut as well
+     * @param isForced whether a crash leaves the old content or the new, and a power cut the new; for a file that is
+     *     created, from a second later on. Otherwise either may leave the file damaged.
      */
     void write(String folder, String file, byte[] content, boolean isForced) throws IOException;
 

@@ -1,11 +1,11 @@
 package dev.steppe.benchmarks.api;
 
-import java.nio.file.attribute.PosixFilePermissions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,6 +57,7 @@ final class ServerProcess implements AutoCloseable {
               "/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2" = "/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2"
             }
             """;
+
     private static final String NOMAD_AGENT = """
             advertise {
               http = "127.0.0.1"
@@ -213,8 +214,8 @@ final class ServerProcess implements AutoCloseable {
 
     /** The agent, its descendants, and the processes that it has detached, which name its directory. */
     List<ProcessHandle> processes() {
-        Stream<ProcessHandle> detached = ProcessHandle.allProcesses()
-                .filter(other -> commandLine(other).contains(directory.toString()));
+        Stream<ProcessHandle> detached =
+                ProcessHandle.allProcesses().filter(other -> commandLine(other).contains(directory.toString()));
         return Stream.concat(process.descendants(), detached).distinct().toList();
     }
 

@@ -60,7 +60,11 @@ public final class TasksMain {
                 awaitAll(agent.calls(), "true-" + i, "Complete");
                 rates[i] = TASK_COUNT * 1e9 / (System.nanoTime() - startNs);
                 double agentMs = (agent.processorNs() - processorNs) / 1e6 / TASK_COUNT;
-                System.out.printf(Locale.ROOT, "  %6.1f tasks/s, %4.1f ms of the agent's processor time each%n", rates[i], agentMs);
+                System.out.printf(
+                        Locale.ROOT,
+                        "  %6.1f tasks/s, %4.1f ms of the agent's processor time each%n",
+                        rates[i],
+                        agentMs);
             }
             Arrays.sort(rates);
             System.out.printf(Locale.ROOT, "  %6.1f tasks/s, median%n", rates[JOB_COUNT / 2]);
@@ -76,7 +80,8 @@ public final class TasksMain {
                 awaitAll(server.calls(), "sleep", "Running");
                 Thread.sleep(SETTLE_MS);
                 List<ProcessHandle> processes = client.processes().stream()
-                        .filter(process -> !Arrays.equals(process.info().arguments().orElse(null), new String[] {SLEEP_S}))
+                        .filter(process ->
+                                !Arrays.equals(process.info().arguments().orElse(null), new String[] {SLEEP_S}))
                         .toList();
                 System.out.printf(
                         Locale.ROOT,
@@ -97,7 +102,8 @@ public final class TasksMain {
         for (ProcessHandle process : processes) {
             for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/smaps_rollup"))) {
                 if (line.startsWith(field)) {
-                    sumKib += Long.parseLong(line.substring(field.length()).replace("kB", "").strip());
+                    sumKib += Long.parseLong(
+                            line.substring(field.length()).replace("kB", "").strip());
                 }
             }
         }

@@ -9,10 +9,13 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -60,8 +63,27 @@ public final class LogFiles implements Closeable {
             throw new IOException("logs cannot be kept at " + first + "; choose a directory further down");
         }
         Path name = shared.relativize(logs);
-        return new LogFiles(ConfinedDirectory.of(shared, path -> path.startsWith(name))
-                .locateLink(name.resolve(first.getFileName())));
+        try (SecureDirectoryStream<Path> parent = ConfinedDirectory.open(shared)) {
+            Path file = logs.relativize(first.toAbsolutePath());
+            return new LogFiles(
+                    new Location(openDirectory(new Location(parent, name, name)), file, name.resolve(file)));
+        }
+    }
+
+    /** By way of its dot, which fails for a named pipe instead of blocking; a link is found out afterwards. */
+    @SuppressWarnings("StreamResourceLeak") // The instance closes it.
+    private static SecureDirectoryStream<Path> openDirectory(Location logs) throws IOException {
+        PosixFileAttributes expected = logs.attributes();
+        if (expected.isDirectory()) {
+            SecureDirectoryStream<Path> opened =
+                    logs.parent().newDirectoryStream(logs.name().resolve("."));
+            BasicFileAttributeView found = opened.getFileAttributeView(BasicFileAttributeView.class);
+            if (Objects.equals(expected.fileKey(), found.readAttributes().fileKey())) {
+                return opened;
+            }
+            opened.close();
+        }
+        throw new EscapingPathException(logs.path().toString());
     }
 
     /** Opens one regular file; for reading, unless the options say otherwise. */
