@@ -31,6 +31,7 @@ final class ArchitectureTest {
                     model.job.need   | DETERMINISTIC | model.condition
                     model.job.policy | DETERMINISTIC |
                     model.time       | DETERMINISTIC |
+                    deadline         | DETERMINISTIC |
                     model.timetable  | DETERMINISTIC |
                     model.job        | DETERMINISTIC | model.condition model.job.need model.job.policy model.timetable
                     model.config     | DETERMINISTIC | model.job
@@ -65,10 +66,10 @@ final class ArchitectureTest {
                     planner          | DETERMINISTIC | model.* capacity feasible rank rank.preempt rank.score reconcile state state.proposal state.table
                     queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
                     region.spi       | API           | model.job model.rollout
-                    region           | DETERMINISTIC | codec command model.config model.job model.rollout region.spi state
+                    region           | DETERMINISTIC | codec command deadline model.config model.job model.rollout region.spi state
                     server.planning  | IO            | applier model.job raft.node.flight
-                    leader           | AGENT         | model.* access applier codec command feasible fsm gateway keyvalue planner queue raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
-                    multiregion      | DETERMINISTIC | model.* region.spi
+                    leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue planner queue raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
+                    multiregion      | DETERMINISTIC | model.* deadline region.spi
                     server           | IO            | *
                     """);
 

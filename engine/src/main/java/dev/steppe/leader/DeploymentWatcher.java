@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.CreateEvaluations.Asked;
+import dev.steppe.deadline.DeadlineQueue;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
@@ -17,6 +18,7 @@ import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * says so, at its progress deadline, and, without a rollout watcher, at its stall time; creates an evaluation when
  * health has changed. Time is log time. Owned by the leader agent; a new leader waits for a second before it acts on
  * deadlines.
+ *
+ * <p>A deployment is judged when a journal names it or its deadline has come, so the cost of a view does not depend on
+ * how many are open.
  */
 public final class DeploymentWatcher {
     /** Allocations, or evaluations, in one proposal: after an election there may be more than an entry can hold. */
@@ -35,6 +40,8 @@ public final class DeploymentWatcher {
     private static final long REPEAT_MS = 5_000;
     /** How long a new leader waits before deadlines count, so that clients can first report to it. */
     private static final long SETTLE_MS = 1_000;
+
+    private static final long AT_ONCE = Long.MIN_VALUE;
 
     private static final class Watched {
         private Deployment deployment;
@@ -61,10 +68,13 @@ public final class DeploymentWatcher {
 
     private final boolean failsStalled;
     private final TreeMap<Long, Watched> open = new TreeMap<>();
+    /** When to judge each open deployment; one that has changed is due at once. */
+    private final DeadlineQueue<Long> deadlines = new DeadlineQueue<>();
+
     private final HealthChanges changes = new HealthChanges();
     private @Nullable StateView view;
     private long settledMs;
-    private long nextDeadlineMs = Long.MAX_VALUE;
+    private long judgedCount;
 
     /**
      * A watcher that does not lead yet.
@@ -84,13 +94,14 @@ public final class DeploymentWatcher {
         TreeMap<JobKey, Long> underWay = new TreeMap<>();
         newView.forEachOpenDeployment(deployment -> {
             open.put(deployment.id(), new Watched(deployment, newView));
+            deadlines.set(deployment.id(), AT_ONCE);
             if (DeploymentRules.isUnderWay(deployment)) {
                 underWay.put(deployment.job(), deployment.id());
             }
         });
         markUnhealthy(underWay, proposals);
         createEvaluations(underWay, proposals);
-        failOrPromote(nowMs, proposals);
+        onTime(nowMs, proposals);
     }
 
     /** This server no longer leads: forgets everything. */
@@ -98,7 +109,7 @@ public final class DeploymentWatcher {
         open.clear();
         changes.clear();
         view = null;
-        nextDeadlineMs = Long.MAX_VALUE;
+        deadlines.clear();
     }
 
     /** A new view was published; views come in order, some may be missing. */
@@ -122,15 +133,17 @@ public final class DeploymentWatcher {
         markUnhealthy(changed, proposals);
         changed.forEach((job, id) -> changes.note(id, job, newView));
         createEvaluations(changes.take(newView), proposals);
-        failOrPromote(nowMs, proposals);
+        onTime(nowMs, proposals);
     }
 
     private void follow(@Nullable Deployment deployment, long id, StateView newView, SortedMap<JobKey, Long> changed) {
         if (deployment == null || deployment.status().isTerminal()) {
             open.remove(id);
+            deadlines.remove(id);
             changes.forget(id);
             return;
         }
+        deadlines.set(id, AT_ONCE);
         Watched watched = open.get(id);
         if (watched == null) {
             open.put(id, new Watched(deployment, newView));
@@ -208,51 +221,57 @@ public final class DeploymentWatcher {
         }
     }
 
-    /** Called when the time of {@link #nextDeadlineMs()} has come. */
+    /** Judges the deployments that are due; called when the time of {@link #nextDeadlineMs()} has come. */
     public void onTime(long nowMs, Consumer<Command> proposals) {
-        if (nowMs >= nextDeadlineMs) {
-            failOrPromote(nowMs, proposals);
+        for (long id : deadlines.takeDue(nowMs)) {
+            Watched watched = Objects.requireNonNull(open.get(id));
+            deadlines.set(
+                    id, Math.min(failOrPromote(watched, nowMs, proposals), completeIfBaked(watched, nowMs, proposals)));
+            judgedCount++;
         }
     }
 
     /** Log time of the next call to {@link #onTime}; {@code Long.MAX_VALUE} = none. */
     public long nextDeadlineMs() {
-        return nextDeadlineMs;
+        return deadlines.nextMs();
     }
 
-    private void failOrPromote(long nowMs, Consumer<Command> proposals) {
-        nextDeadlineMs = Long.MAX_VALUE;
-        for (Watched watched : open.values()) {
-            Deployment deployment = watched.judged;
-            DeploymentRules.Failure failure =
-                    DeploymentRules.failure(deployment, watched.hopeless, nowMs, failsStalled, nowMs >= settledMs);
-            if (failure != null && nowMs >= watched.notBeforeMs) {
+    /** How often a deployment was judged, or its evaluations were read; for tests. */
+    long visitedCount() {
+        return judgedCount + changes.visitedCount();
+    }
+
+    /** Returns when the deployment must be judged again, unless it changes before. */
+    private long failOrPromote(Watched watched, long nowMs, Consumer<Command> proposals) {
+        Deployment deployment = watched.judged;
+        DeploymentRules.Failure failure =
+                DeploymentRules.failure(deployment, watched.hopeless, nowMs, failsStalled, nowMs >= settledMs);
+        if (failure != null) {
+            if (nowMs >= watched.notBeforeMs) {
                 watched.notBeforeMs = nowMs + REPEAT_MS;
                 proposals.accept(new Command.FailDeployment(
                         deployment.id(), failure.reason(), detail(deployment, failure.group())));
             }
-            boolean isPromotable = failure == null && DeploymentRules.isPromotable(deployment);
-            if (isPromotable && nowMs >= watched.notPromotedBeforeMs) {
-                watched.notPromotedBeforeMs = nowMs + REPEAT_MS;
-                proposals.accept(new Command.PromoteDeployment(deployment.id(), List.of()));
-            }
-            if (isPromotable) {
-                nextDeadlineMs = Math.min(nextDeadlineMs, watched.notPromotedBeforeMs);
-            }
-            completeIfBaked(watched, nowMs, proposals);
-            long dueMs = failure != null
-                    ? watched.notBeforeMs
-                    : Math.max(settledMs, DeploymentRules.nextDeadlineMs(deployment, failsStalled));
-            nextDeadlineMs = Math.min(nextDeadlineMs, dueMs);
+            return watched.notBeforeMs;
         }
+        long dueMs = Math.max(settledMs, DeploymentRules.nextDeadlineMs(deployment, failsStalled));
+        if (!DeploymentRules.isPromotable(deployment)) {
+            return dueMs;
+        }
+        if (nowMs >= watched.notPromotedBeforeMs) {
+            watched.notPromotedBeforeMs = nowMs + REPEAT_MS;
+            proposals.accept(new Command.PromoteDeployment(deployment.id(), List.of()));
+        }
+        return Math.min(dueMs, watched.notPromotedBeforeMs);
     }
 
-    private void completeIfBaked(Watched watched, long nowMs, Consumer<Command> proposals) {
+    /** Returns when to check again, unless the deployment changes before. */
+    private static long completeIfBaked(Watched watched, long nowMs, Consumer<Command> proposals) {
         Deployment deployment = watched.deployment;
         RolloutMembership membership = deployment.membership();
         long bakedMs = DeploymentRules.bakedMs(deployment);
         if (membership == null || bakedMs == Long.MAX_VALUE) {
-            return;
+            return DeadlineQueue.NEVER;
         }
         if (nowMs >= Math.max(bakedMs, watched.notCompletedBeforeMs)) {
             watched.notCompletedBeforeMs = nowMs + REPEAT_MS;
@@ -264,7 +283,7 @@ public final class DeploymentWatcher {
                     StatusReason.NONE,
                     membership.region()));
         }
-        nextDeadlineMs = Math.min(nextDeadlineMs, Math.max(bakedMs, watched.notCompletedBeforeMs));
+        return Math.max(bakedMs, watched.notCompletedBeforeMs);
     }
 
     /** Names the allocation, or else the group. */

@@ -3,12 +3,13 @@ package dev.steppe.leader;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateView;
-import java.util.HashSet;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The deployments in which allocations changed their health, so that the job must be evaluated. A deployment has one
@@ -20,7 +21,13 @@ final class HealthChanges {
     /** Index of the view on which an evaluation was last proposed, by deployment. */
     private final TreeMap<Long, Long> askedIndexes = new TreeMap<>();
 
+    /** Only for lookup, never iterated. */
+    private final Map<JobKey, Set<Long>> waitingByJob = new HashMap<>();
+    /** Waiting deployments whose health or evaluations have changed since {@link #take}. */
+    private final TreeSet<Long> toCheck = new TreeSet<>();
+
     private long seenIndex;
+    private long visitedCount;
 
     /** {@code index}: of the view that showed the newest change. */
     private record Change(JobKey job, long index) {}
@@ -28,16 +35,21 @@ final class HealthChanges {
     /** {@code view} shows a change of health in this deployment. */
     void note(long deploymentId, JobKey job, StateView view) {
         waiting.put(deploymentId, new Change(job, view.index()));
+        waitingByJob.computeIfAbsent(job, unused -> new TreeSet<>()).add(deploymentId);
+        toCheck.add(deploymentId);
     }
 
     /** The deployment is closed. */
     void forget(long deploymentId) {
-        waiting.remove(deploymentId);
+        stopWaiting(deploymentId);
+        toCheck.remove(deploymentId);
         askedIndexes.remove(deploymentId);
     }
 
     void clear() {
         waiting.clear();
+        waitingByJob.clear();
+        toCheck.clear();
         askedIndexes.clear();
     }
 
@@ -49,29 +61,42 @@ final class HealthChanges {
         if (waiting.isEmpty()) {
             return due;
         }
-        Set<JobKey> evaluated = new HashSet<>(); // never iterated
+        if (hasMissedViews) {
+            toCheck.addAll(waiting.keySet());
+        }
         for (long id : view.journal().evaluations()) {
-            Evaluation one = view.evaluation(id);
-            if (one != null) {
-                evaluated.add(one.job());
+            Evaluation evaluation = view.evaluation(id);
+            if (evaluation != null) {
+                toCheck.addAll(waitingByJob.getOrDefault(evaluation.job(), Set.of()));
             }
         }
-        for (Iterator<Map.Entry<Long, Change>> all = waiting.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<Long, Change> one = all.next();
-            Change change = one.getValue();
-            if (change.index() < view.index() && !hasMissedViews && !evaluated.contains(change.job())) {
-                continue; // Nothing has happened since the last look.
-            }
-            Answer answer = answer(view, change, askedIndexes.getOrDefault(one.getKey(), 0L));
+        while (!toCheck.isEmpty()) {
+            long id = toCheck.pollFirst();
+            Change change = Objects.requireNonNull(waiting.get(id));
+            Answer answer = answer(view, change, askedIndexes.getOrDefault(id, 0L));
+            visitedCount++;
             if (answer == Answer.MISSING) {
-                due.put(change.job(), one.getKey());
-                askedIndexes.put(one.getKey(), view.index());
+                due.put(change.job(), id);
+                askedIndexes.put(id, view.index());
             }
             if (answer != Answer.PENDING) {
-                all.remove();
+                stopWaiting(id);
             }
         }
         return due;
+    }
+
+    private void stopWaiting(long deploymentId) {
+        Change change = waiting.remove(deploymentId);
+        if (change != null) {
+            waitingByJob.computeIfPresent(
+                    change.job(), (job, ids) -> ids.remove(deploymentId) && ids.isEmpty() ? null : ids);
+        }
+    }
+
+    /** How often the evaluations of a deployment were read. */
+    long visitedCount() {
+        return visitedCount;
     }
 
     private enum Answer {

@@ -46,6 +46,7 @@ public final class NodeDrainer {
     private final TreeMap<String, Long> finishing = new TreeMap<>();
     private Set<JobKey> waitingJobs = Set.of();
     private @Nullable StateView view;
+    private boolean hasNewDrain;
     private long notBeforeMs;
     private long nextMs = Long.MAX_VALUE;
 
@@ -106,14 +107,13 @@ public final class NodeDrainer {
                 draining.add(row.node().id());
             }
         }
-        findEnding(newView);
+        hasNewDrain = true;
     }
 
+    /** Reads all allocations, as no index has the stopped ones of a node: once for all drains that began in a pause. */
     private void findEnding(StateView newView) {
+        hasNewDrain = false;
         ending.clear();
-        if (draining.isEmpty()) {
-            return;
-        }
         StateContent content = newView.content();
         int ordinal = content.allocationFrom(0);
         while (ordinal != StateContent.NONE) {
@@ -135,16 +135,12 @@ public final class NodeDrainer {
     /** Whether the latest changes concern a drain. Most do not, and there is rarely a draining node. */
     private boolean isConcerned(StateView newView) {
         boolean isConcerned = false;
-        boolean isNew = false;
         for (int ordinal : newView.journal().nodeOrdinals()) {
             NodeRow row = newView.nodeAt(ordinal);
             if (row.eligibility() == Eligibility.DRAINING) {
-                isNew |= draining.add(row.node().id());
+                hasNewDrain |= draining.add(row.node().id());
                 isConcerned = true;
             }
-        }
-        if (isNew) {
-            findEnding(newView);
         }
         if (draining.isEmpty()) {
             return false;
@@ -167,6 +163,9 @@ public final class NodeDrainer {
             return;
         }
         notBeforeMs = nowMs + PAUSE_MS;
+        if (hasNewDrain) {
+            findEnding(current);
+        }
         proposed.entrySet().removeIf(one -> one.getValue() <= nowMs || hasLeft(current.allocation(one.getKey())));
         finishing.entrySet().removeIf(one -> one.getValue() <= nowMs || !draining.contains(one.getKey()));
         DrainRound round = new DrainRound(current, nowMs, proposed.keySet(), endingNodes(current, nowMs));

@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
+import dev.steppe.deadline.DeadlineQueue;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
@@ -8,7 +9,7 @@ import dev.steppe.model.timetable.Timetable;
 import dev.steppe.state.StateView;
 import java.util.Collections;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -26,8 +27,8 @@ final class PeriodicDispatcher {
     private final Map<JobKey, Entry> entries = new TreeMap<>();
     /** Immutable: replaced as a whole. */
     private SortedMap<JobKey, String> skipped = Collections.emptySortedMap();
-    /** No job is due before this time, so that a duty cycle need not read all jobs. */
-    private long earliestMs = Long.MAX_VALUE;
+
+    private final DeadlineQueue<JobKey> launches = new DeadlineQueue<>();
 
     /** A periodic job, and when its next child is due. */
     private record Entry(long createIndex, long jobModifyIndex, Timetable times, long dueMs) {}
@@ -46,6 +47,7 @@ final class PeriodicDispatcher {
     /** This server no longer leads: forgets everything. */
     void stop() {
         entries.clear();
+        launches.clear();
         skipped = Collections.emptySortedMap();
     }
 
@@ -68,17 +70,13 @@ final class PeriodicDispatcher {
 
     /** Proposes a child for each job that is due at {@code wallMs}. */
     void onTime(long wallMs, Consumer<Command> proposals) {
-        if (wallMs < earliestMs) {
+        if (wallMs < launches.nextMs()) {
             return;
         }
-        earliestMs = Long.MAX_VALUE;
-        for (Map.Entry<JobKey, Entry> each : entries.entrySet()) {
-            Entry entry = each.getValue();
-            if (entry.dueMs() <= wallMs) {
-                proposals.accept(new Command.LaunchPeriodic(each.getKey(), entry.dueMs()));
-                each.setValue(due(entry, wallMs));
-            }
-            earliestMs = Math.min(earliestMs, each.getValue().dueMs());
+        for (JobKey key : launches.takeDue(wallMs)) {
+            Entry entry = Objects.requireNonNull(entries.get(key));
+            proposals.accept(new Command.LaunchPeriodic(key, entry.dueMs()));
+            schedule(key, entry, wallMs);
         }
     }
 
@@ -91,18 +89,18 @@ final class PeriodicDispatcher {
         Timetable times = Timetable.read(periodic.crons(), periodic.timeZone());
         note(row.key(), times.problem());
         Entry entry = new Entry(row.indexes().createIndex(), row.indexes().jobModifyIndex(), times, Long.MAX_VALUE);
-        Entry next = due(entry, sinceMs);
-        entries.put(row.key(), next);
-        earliestMs = Math.min(earliestMs, next.dueMs());
+        schedule(row.key(), entry, sinceMs);
     }
 
-    private static Entry due(Entry entry, long afterMs) {
-        OptionalLong next = entry.times().nextMs(afterMs);
-        return new Entry(entry.createIndex(), entry.jobModifyIndex(), entry.times(), next.orElse(Long.MAX_VALUE));
+    private void schedule(JobKey key, Entry entry, long afterMs) {
+        long dueMs = entry.times().nextMs(afterMs).orElse(DeadlineQueue.NEVER);
+        entries.put(key, new Entry(entry.createIndex(), entry.jobModifyIndex(), entry.times(), dueMs));
+        launches.set(key, dueMs);
     }
 
     private void forget(JobKey key) {
         entries.remove(key);
+        launches.remove(key);
         note(key, "");
     }
 

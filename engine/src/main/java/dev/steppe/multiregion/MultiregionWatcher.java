@@ -23,7 +23,7 @@ final class MultiregionWatcher implements RolloutWatcher {
     private final WatcherSettings settings;
     private final IntentOutbox intentOutbox = new IntentOutbox();
     private final TreeMap<Long, Submission> submissions = new TreeMap<>();
-    private final TreeMap<String, RolloutEvaluator> rollouts = new TreeMap<>();
+    private final OpenRollouts rollouts = new OpenRollouts();
     private final List<OperatorCommand> commands = new ArrayList<>();
     private final SeenRollouts seen = new SeenRollouts();
     private List<String> federated = List.of();
@@ -68,11 +68,7 @@ final class MultiregionWatcher implements RolloutWatcher {
             changed(changed.view(), nowMs);
         } else if (event instanceof RolloutEvent.PeerChanged hint) {
             seen.changed(hint.job());
-            for (RolloutEvaluator rollout : rollouts.values()) {
-                if (rollout.job().equals(hint.job())) {
-                    rollout.wake(nowMs);
-                }
-            }
+            rollouts.wake(hint.job(), nowMs);
         } else if (event instanceof RolloutEvent.Looked looked) {
             intentOutbox.looked(looked, nowMs);
         } else if (event instanceof RolloutEvent.Answered answered) {
@@ -106,7 +102,7 @@ final class MultiregionWatcher implements RolloutWatcher {
         } else if (mayHaveWork(deployment)) {
             RolloutEvaluator rollout = new RolloutEvaluator(
                     settings, intentOutbox, deployment, membership, seen, isHeirOf(membership.rolloutId()));
-            rollouts.put(membership.rolloutId(), rollout);
+            rollouts.add(rollout);
             rollout.wake(nowMs);
         }
     }
@@ -129,11 +125,7 @@ final class MultiregionWatcher implements RolloutWatcher {
 
     @Override
     public void onTime(long nowMs, IntentSink intents) {
-        for (RolloutEvaluator rollout : rollouts.values()) {
-            if (nowMs >= rollout.nextDeadlineMs()) {
-                rollout.wake(nowMs);
-            }
-        }
+        rollouts.wakeDue(nowMs);
         for (Submission submission : submissions.values()) {
             submission.onTime(nowMs);
         }
@@ -141,7 +133,7 @@ final class MultiregionWatcher implements RolloutWatcher {
     }
 
     private void settle(IntentSink intents) {
-        rollouts.values().removeIf(RolloutEvaluator::isDone);
+        rollouts.settle();
         submissions.values().removeIf(Submission::isOver);
         commands.removeIf(OperatorCommand::isOver);
         intentOutbox.flush(intents);
@@ -153,12 +145,9 @@ final class MultiregionWatcher implements RolloutWatcher {
         if (!intentOutbox.isEmpty()) {
             return 0;
         }
-        if (rollouts.isEmpty() && submissions.isEmpty()) {
-            return Long.MAX_VALUE; // Asked in every duty cycle, where iterators would be garbage.
-        }
-        long nextMs = Long.MAX_VALUE;
-        for (RolloutEvaluator rollout : rollouts.values()) {
-            nextMs = Math.min(nextMs, rollout.nextDeadlineMs());
+        long nextMs = rollouts.nextDeadlineMs();
+        if (submissions.isEmpty()) {
+            return nextMs; // Asked in every duty cycle, where an iterator would be garbage.
         }
         for (Submission submission : submissions.values()) {
             nextMs = Math.min(nextMs, submission.nextDeadlineMs());
@@ -173,6 +162,6 @@ final class MultiregionWatcher implements RolloutWatcher {
 
     /** Ids of the rollouts that still have work here, sorted; for tests. */
     List<String> openRollouts() {
-        return new ArrayList<>(rollouts.keySet());
+        return rollouts.ids();
     }
 }

@@ -11,6 +11,7 @@ import dev.steppe.region.spi.RolloutEvent.Answered;
 import dev.steppe.region.spi.RolloutEvent.Looked;
 import dev.steppe.region.spi.RolloutIntent;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 
 /**
  * Drives one rollout on behalf of one region: a pass reads every region and takes the step that {@link RolloutRules}
@@ -30,6 +31,7 @@ final class RolloutEvaluator implements IntentOutbox.AnswerHandler {
     private final SeenRollouts seen;
     private final ArrayDeque<String> toStart = new ArrayDeque<>();
 
+    private Consumer<RolloutEvaluator> passListener = evaluator -> {};
     private Deployment own;
     private int unansweredCount;
     private int immediatePassCount;
@@ -57,6 +59,15 @@ final class RolloutEvaluator implements IntentOutbox.AnswerHandler {
         this.rollout = rollout;
         job = own.job();
         stall = new StallDetector(settings, rollout);
+    }
+
+    /** {@code listener} is called before {@link #isDone} or {@link #nextDeadlineMs} may change. */
+    void reportPassesTo(Consumer<RolloutEvaluator> listener) {
+        passListener = listener;
+    }
+
+    String id() {
+        return rollout.rolloutId();
     }
 
     JobKey job() {
@@ -88,6 +99,7 @@ final class RolloutEvaluator implements IntentOutbox.AnswerHandler {
     }
 
     private void begin(long nowMs) {
+        passListener.accept(this);
         if (unansweredCount > 0) {
             isDirty = true;
             nextPassMs = nowMs + settings.tickMs();
@@ -101,6 +113,7 @@ final class RolloutEvaluator implements IntentOutbox.AnswerHandler {
 
     @Override
     public void looked(Looked looked, long nowMs) {
+        passListener.accept(this);
         unansweredCount--;
         RolloutStatus status = RolloutStatus.of(own, rollout, looked);
         memory.observe(status);

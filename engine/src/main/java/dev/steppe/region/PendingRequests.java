@@ -1,5 +1,6 @@
 package dev.steppe.region;
 
+import dev.steppe.deadline.DeadlineQueue;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.RegionMessage.Answer;
 import dev.steppe.region.RegionMessage.NotLeader;
@@ -7,6 +8,7 @@ import dev.steppe.region.RegionMessage.Request;
 import dev.steppe.region.RegionMessage.RequestId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,6 @@ final class PendingRequests {
         private final long deadlineMs;
         private int memberId;
         private int redirectCount;
-        private long resendMs;
 
         private Pending(String region, Request request, long intentId, boolean isRegistration, long deadlineMs) {
             this.region = region;
@@ -45,6 +46,9 @@ final class PendingRequests {
     private final FederationState.Timing timing;
     private final RegionDirectory directory;
     private final TreeMap<Long, Pending> pending = new TreeMap<>();
+    /** When each request is sent again, or times out. */
+    private final DeadlineQueue<Long> deadlines = new DeadlineQueue<>();
+
     private long term;
     private long lastSequence;
 
@@ -55,7 +59,7 @@ final class PendingRequests {
 
     /** Forgets every request; sequence numbers of the new term start at 1. */
     void start(long newTerm) {
-        pending.clear();
+        forget();
         term = newTerm;
         lastSequence = 0;
     }
@@ -63,6 +67,7 @@ final class PendingRequests {
     /** Forgets every request; their answers are ignored. */
     void forget() {
         pending.clear();
+        deadlines.clear();
     }
 
     int pendingCount() {
@@ -79,7 +84,7 @@ final class PendingRequests {
             FederationOutput output) {
         RequestId id = new RequestId(term, RequestId.READS_LEVELS + ++lastSequence);
         Pending one = new Pending(region, message.apply(id), intentId, isRegistration, nowMs + timing.requestMs());
-        one.resendMs = Long.MAX_VALUE;
+        deadlines.set(id.sequence(), one.deadlineMs);
         pending.put(id.sequence(), one);
         if (!directory.isOwn(region)) {
             send(one, directory.leader(region), nowMs, output);
@@ -89,7 +94,7 @@ final class PendingRequests {
 
     private void send(Pending one, int memberId, long nowMs, FederationOutput output) {
         one.memberId = memberId;
-        one.resendMs = nowMs + timing.resendMs();
+        deadlines.set(one.request.id().sequence(), Math.min(one.deadlineMs, nowMs + timing.resendMs()));
         output.addEffect(new Effect.Send(one.region, memberId, one.request));
     }
 
@@ -108,6 +113,7 @@ final class PendingRequests {
             directory.setLeader(region, memberId);
         }
         pending.remove(answer.id().sequence());
+        deadlines.remove(answer.id().sequence());
         return one;
     }
 
@@ -129,29 +135,21 @@ final class PendingRequests {
     /** Sends due requests again; removes and returns those that timed out. */
     List<Pending> expire(long nowMs, FederationOutput output) {
         List<Pending> expired = new ArrayList<>();
-        for (Pending one : pending.values()) {
-            if (nowMs >= one.deadlineMs) {
-                expired.add(one);
-            } else if (nowMs >= one.resendMs) {
-                directory.suspect(one.region, one.memberId);
-                one.redirectCount = 0;
-                send(one, directory.leader(one.region), nowMs, output);
+        for (long sequence : deadlines.takeDue(nowMs)) {
+            Pending due = Objects.requireNonNull(pending.get(sequence));
+            if (nowMs >= due.deadlineMs) {
+                expired.add(due);
+                pending.remove(sequence);
+            } else {
+                directory.suspect(due.region, due.memberId);
+                due.redirectCount = 0;
+                send(due, directory.leader(due.region), nowMs, output);
             }
-        }
-        for (Pending one : expired) {
-            pending.remove(one.request.id().sequence());
         }
         return expired;
     }
 
     long nextDeadlineMs() {
-        if (pending.isEmpty()) {
-            return Long.MAX_VALUE; // Asked in every duty cycle, where an iterator would be garbage.
-        }
-        long nextMs = Long.MAX_VALUE;
-        for (Pending one : pending.values()) {
-            nextMs = Math.min(nextMs, Math.min(one.deadlineMs, one.resendMs));
-        }
-        return nextMs;
+        return deadlines.nextMs();
     }
 }

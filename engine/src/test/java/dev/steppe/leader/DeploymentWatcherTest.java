@@ -293,6 +293,30 @@ final class DeploymentWatcherTest {
         assertEquals(List.of(), taken());
     }
 
+    @Test
+    void visitsOnlyTheDeploymentOfAHealthReportHoweverManyAreOpen() {
+        watcher.start(store.view(), 0, proposals::add);
+        for (int healthyCount = 0; healthyCount < 3; healthyCount++) {
+            // The second change leaves each deployment waiting for the evaluation of the first.
+            for (long id = 1; id <= 1_500; id++) {
+                store.tx()
+                        .putDeployment(
+                                running(id, JobKey.of("app-" + id), group(600_000, 600_000 + id, healthyCount, 0)));
+            }
+            store.commit(++index, index);
+            watcher.published(store.view(), 2_000, proposals::add);
+        }
+        taken();
+        long visitedCount = watcher.visitedCount();
+        publish(running(1, JobKey.of("app-1"), group(600_000, 700_000, 1, 0)), 3_000);
+        assertEquals(2, watcher.visitedCount() - visitedCount);
+
+        assertEquals(600_002, watcher.nextDeadlineMs());
+        watcher.onTime(600_002, proposals::add);
+        assertEquals(List.of(failure(2, StatusReason.PROGRESS_DEADLINE, "group web")), failures());
+        assertEquals(3, watcher.visitedCount() - visitedCount);
+    }
+
     private void publish(Deployment deployment, long nowMs) {
         commit(deployment);
         watcher.published(store.view(), nowMs, proposals::add);

@@ -60,6 +60,32 @@ final class SettledJobsTest {
     }
 
     @Test
+    void checksOnlyTheJobsThatTheJournalNames() {
+        for (int i = 0; i < 200; i++) {
+            JobKey other = JobKey.of("other-" + i);
+            StateView view = apply(new Command.SubmitJob(ServerFixture.job(other, 1), Command.ANY_INDEX, 0));
+            jobs.onView(view);
+            jobs.add(other, view, settled -> settledAt.add(settled.index()));
+        }
+        StateView submitted = submit(1);
+        jobs.onView(submitted);
+        jobs.add(KEY, submitted, settled -> settledAt.add(settled.index()));
+        jobs.onView(conclude(submitted, 0));
+        assertEquals(List.of(202L), settledAt);
+        assertEquals(1, jobs.checkedCount());
+    }
+
+    @Test
+    void settlesAfterMissedViews() {
+        StateView submitted = submit(1);
+        jobs.onView(submitted);
+        jobs.add(KEY, submitted, settled -> settledAt.add(settled.index()));
+        conclude(submitted, 0);
+        jobs.onView(apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1")))));
+        assertEquals(List.of(3L), settledAt);
+    }
+
+    @Test
     void ignoresAViewOlderThanTheCall() {
         StateView before = apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
         StateView asked = submit(1);
