@@ -30,6 +30,7 @@ final class ArchitectureTest {
                     client.files     | IO |
                     client.process   | IO | client.driver client.files
                     client.docker    | IO | client.driver client.files text
+                    client.qemu      | IO | client.driver client.files client.process
                     download         | IO |
                     client.archive   | IO | client.files
                     client.artifact  | IO | client.archive client.files download

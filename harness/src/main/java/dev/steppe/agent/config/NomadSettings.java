@@ -140,8 +140,6 @@ final class NomadSettings {
             PROCESS_OPTIONS,
             "raw_exec",
             PROCESS_OPTIONS,
-            "qemu",
-            "image_paths args_allowlist emulators_allowlist",
             "docker",
             "auth.helper_soft_fail tls.cert tls.key tls.ca gc.dangling_containers.creation_grace infra_image"
                     + " infra_image_pull_timeout disable_log_collection container_exists_attempts nvidia_runtime"
@@ -149,7 +147,7 @@ final class NomadSettings {
             "podman",
             "recover_stopped disable_log_collection client_http_timeout networking");
 
-    private static final List<String> PLUGINS = words("qemu nvidia nvidia-gpu containerd-driver exec2 virt lxc"
+    private static final List<String> PLUGINS = words("nvidia nvidia-gpu containerd-driver exec2 virt lxc"
             + " rkt singularity firecracker-task-driver pot iis win_iis nspawn usb");
 
     private NomadSettings() {}
@@ -212,7 +210,7 @@ final class NomadSettings {
     }
 
     private static boolean restricts(String option, String value) {
-        return !value.isEmpty() && (option.startsWith("denied_host_") || option.endsWith("_allowlist"));
+        return !value.isEmpty() && option.startsWith("denied_host_");
     }
 
     /** Judges a key of {@code client.options} that is not among {@code known}. Nomad takes any key there. */

@@ -55,6 +55,11 @@ abstract class ProcessDriver implements DriverValidator {
         return 0;
     }
 
+    /** The numbers of groups that a task has beside those of its user. */
+    List<String> extraGroups() {
+        return List.of();
+    }
+
     /** The option {@code work_dir}: an absolute path, or empty. */
     static String workDir(TaskOptions config) throws DriverFault {
         String path = config.text("work_dir", "");
@@ -145,8 +150,8 @@ abstract class ProcessDriver implements DriverValidator {
             Isolation isolation = isolation(launch);
             List<Path> inGroups = groups().create(
                             launch.runId(), how.isLimited() ? launch.limits() : null, how.isCpuHard(), pidsMax());
-            try (TaskEntry.Prepared prepared =
-                    opened(entry).prepare(launch, how, TaskUser.named(user), isolation, inGroups)) {
+            try (TaskEntry.Prepared prepared = opened(entry)
+                    .prepare(launch, how, TaskUser.named(user).withGroups(extraGroups()), isolation, inGroups)) {
                 return new ProcessTask(starter.start(launch, prepared.command()), starter, opened(entry), groups());
             } catch (IOException | DriverFault e) {
                 RunFiles files = new RunFiles(context().directory(), launch.runId());

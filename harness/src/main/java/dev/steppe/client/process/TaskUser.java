@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The user that runs a task. Only a client that is root can choose.
@@ -90,6 +91,11 @@ record TaskUser(String name, String uid, List<String> groups, String home) {
     static DriverFault notAsRoot(String driver) {
         return DriverFault.lasting(
                 "the driver " + driver + " runs nothing as root; name another user, or use the driver raw_exec");
+    }
+
+    TaskUser withGroups(List<String> more) {
+        return new TaskUser(
+                name, uid, Stream.concat(groups.stream(), more.stream()).toList(), home);
     }
 
     /** Whether the client runs as this user. */
