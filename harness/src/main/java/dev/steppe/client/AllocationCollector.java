@@ -194,7 +194,10 @@ final class AllocationCollector {
 
     /** Completes when {@code bytes} are free, or nothing is left to delete; at once if they are. */
     CompletableFuture<Void> makeRoom(long bytes) {
-        if ((ended.isEmpty() && directories.isIdle()) || directories.freeBytes() >= bytes) {
+        if (directories.freeBytes() >= bytes) {
+            return CompletableFuture.completedFuture(null);
+        } else if (ended.isEmpty() && directories.isIdle()) {
+            reclaim(Reclaim.PRESSURE);
             return CompletableFuture.completedFuture(null);
         }
         RoomRequest request = new RoomRequest(bytes, new CompletableFuture<>());

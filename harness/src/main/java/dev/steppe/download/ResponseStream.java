@@ -95,7 +95,10 @@ public final class ResponseStream extends InputStream {
             head().fetch(1);
         } else if (event instanceof Fault fault) {
             Throwable cause = fault.cause();
-            throw new IOException(Objects.requireNonNullElse(cause.getMessage(), cause.toString()), cause);
+            while (cause.getCause() != null) {
+                cause = cause.getCause(); // Only the innermost one says what is wrong with a certificate.
+            }
+            throw new IOException(Objects.requireNonNullElse(cause.getMessage(), cause.toString()), fault.cause());
         } else {
             hasEnded = true;
         }

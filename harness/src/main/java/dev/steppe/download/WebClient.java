@@ -7,7 +7,6 @@ import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.ProxyOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Sends GET requests to servers of the web. Has no thread before the first request. Any thread. */
@@ -30,8 +30,12 @@ public final class WebClient implements AutoCloseable {
     private static final int HTTPS_PORT = 443;
 
     private final Proxies proxies;
+    /**
+     * By whether they trust everybody. One client with options for each request would reuse the first request's trust.
+     */
+    private final Map<Boolean, HttpClientAgent> clients = new TreeMap<>();
+
     private @Nullable Vertx loop;
-    private @Nullable HttpClientAgent client;
 
     /** A client that uses the proxies which {@code environment} names. */
     public WebClient(Map<String, String> environment) {
@@ -56,11 +60,6 @@ public final class WebClient implements AutoCloseable {
                 .putHeader("User-Agent", "steppe")
                 .putHeader("Accept", "*/*");
         headers.forEach(request::putHeader);
-        if (isHttps) {
-            request.setSslOptions(new ClientSSLOptions()
-                    .setTrustAll(isTrusting)
-                    .setHostnameVerificationAlgorithm(isTrusting ? "" : "HTTPS"));
-        }
         ProxyOptions proxy = proxies.of(isHttps, address.getHost(), port);
         // Names are resolved as for every other program of the machine, not by the resolver of Vert.x.
         if (proxy == null) {
@@ -70,11 +69,11 @@ public final class WebClient implements AutoCloseable {
             request.setProxyOptions(
                     proxy.setHost(InetAddress.getByName(proxy.getHost()).getHostAddress()));
         }
-        return ResponseStream.send(client().request(request), SILENCE_MAX_MS);
+        return ResponseStream.send(client(isTrusting).request(request), SILENCE_MAX_MS);
     }
 
-    private synchronized HttpClientAgent client() {
-        if (client == null) {
+    private synchronized HttpClientAgent client(boolean isTrusting) {
+        if (loop == null) {
             loop = Vertx.vertx(new VertxOptions()
                     .setEventLoopPoolSize(1)
                     .setWorkerPoolSize(1)
@@ -82,13 +81,19 @@ public final class WebClient implements AutoCloseable {
                     .setUseDaemonThread(true)
                     .setFileSystemOptions(
                             new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+        }
+        HttpClientAgent client = clients.get(isTrusting);
+        if (client == null) {
             client = loop.createHttpClient(
                     new HttpClientOptions()
+                            .setTrustAll(isTrusting)
+                            .setVerifyHost(!isTrusting)
                             .setConnectTimeout(CONNECT_MAX_MS)
                             .setKeepAlive(false)
                             .setMaxChunkSize(PIECE_MAX_BYTES)
                             .setMaxHeaderSize(HEADERS_MAX_BYTES),
                     new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX));
+            clients.put(isTrusting, client);
         }
         return client;
     }

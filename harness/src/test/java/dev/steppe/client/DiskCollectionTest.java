@@ -11,6 +11,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -91,6 +92,24 @@ final class DiskCollectionTest {
                     job.groups().get(0).toBuilder().diskMb(Integer.MAX_VALUE).build()));
             fixture.await(fixture.run(vast, "web", Held.NONE), ClientStatus.COMPLETE);
         }
+    }
+
+    @Test
+    void aFullDiskIsNamedAndDoesNotShrinkTheNode() throws Exception {
+        assumeTrue(succeeds("mount", "-t", "tmpfs", "-o", "size=16m", "small", directory.toString()), "root mounts");
+        try (ClientFixture fixture = open(100, 100, 50)) {
+            String once = ", 'RestartPolicy': {'Attempts': 0, 'Mode': 'fail'}";
+            AllocationId id = fixture.run(job("batch", script("main", "cat /dev/zero > a", once)), "web", Held.NONE);
+            String events = fixture.await(id, ClientStatus.FAILED).tasks().toString();
+            assertTrue(events.contains("Exit Code: 1, the disk of the node is full"), events);
+            assertEquals(16, fixture.client().fingerprint().capacity().diskMb());
+        } finally {
+            assertTrue(succeeds("umount", "-l", directory.toString()));
+        }
+    }
+
+    private static boolean succeeds(String... command) throws IOException, InterruptedException {
+        return new ProcessBuilder(command).start().waitFor() == 0;
     }
 
     @Test

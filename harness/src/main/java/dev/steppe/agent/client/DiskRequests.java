@@ -57,7 +57,10 @@ public final class DiskRequests implements DiskPeers {
                     if (answer instanceof Predecessors found) {
                         return found.predecessors();
                     }
-                    LOG.log(Level.WARNING, "a sticky disk starts empty: the servers are too old to find its data");
+                    LOG.log(
+                            Level.WARNING,
+                            "a sticky disk starts empty; the servers may be of an older release: {0}",
+                            answer);
                     return List.of();
                 });
     }

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.config.AgentConfigReader.Reading;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.ClientSettings;
+import dev.steppe.client.DiskConfig;
+import dev.steppe.client.artifact.ArtifactLimits;
 import dev.steppe.client.fingerprint.MachineConfig;
 import dev.steppe.ip.TestMachine;
 import dev.steppe.model.node.Equipment.PortRange;
@@ -158,6 +161,27 @@ final class NomadConfigTest {
         String client = "data_dir = \"d\"\nbind_addr = \"0.0.0.0\"\nclient {\n enabled = true\n servers = [\"s\"]\n}\n";
         assertEquals(
                 "10.0.1.5:4646", read(TLS + client).config().advertisedHttp().toString());
+    }
+
+    @Test
+    void readsTheLimitsOfTheDiskAndOfArtifacts() throws Exception {
+        ClientSettings settings = client(BOTH + """
+                client {
+                  gc_interval             = "5s"
+                  gc_disk_usage_threshold = 92.5
+                  gc_max_allocs           = 7
+                  artifact {
+                    http_max_size             = "2 MB"
+                    decompression_size_limit  = "1.5KiB"
+                    git_timeout               = "0"
+                    set_environment_variables = "A, B"
+                  }
+                }
+                """).settings();
+        assertEquals(new DiskConfig(5_000, 92.5, 70, 7, 2, 60_000), settings.disk());
+        assertEquals(new ArtifactLimits(0, 2_000_000, 0, 1_536, 1_000_000, List.of("A", "B")), settings.artifacts());
+        assertRefused("must be a percentage", BOTH + "client { gc_inode_usage_threshold = 101 }");
+        assertRefused("must be a size", BOTH + "client { artifact { http_max_size = \"much\" } }");
     }
 
     @Test

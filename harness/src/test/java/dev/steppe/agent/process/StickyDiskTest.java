@@ -165,7 +165,9 @@ final class StickyDiskTest {
         awaitOutput(first, "a a a");
         agents.end(source);
         submit("Migrate", "b", "n2");
-        String second = allocation(1);
+        awaitEvent(allocation(1), "Migrating the data");
+        submit("Migrate", "c", "n2"); // in place of one that never had the data
+        String second = allocation(2);
         awaitEvent(second, "Migrating the data");
         agents.end(target);
 
@@ -194,7 +196,7 @@ final class StickyDiskTest {
                         .statusCode());
 
         client("n2", "");
-        awaitOutput(second, "a b a b b");
+        awaitOutput(second, "a c a c c");
         Eventually.equal(0L, () -> {
             api.send("PUT", "/v1/client/allocation/" + first + "/gc", "");
             return directoryCount("n1");

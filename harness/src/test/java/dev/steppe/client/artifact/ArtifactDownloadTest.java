@@ -6,7 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.client.files.TaskFiles;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.PemKeyCertOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -314,6 +319,33 @@ final class ArtifactDownloadTest {
         fetch(of("http://files.invalid:81/file?v=1", "local/", "any", Map.of()));
         assertEquals(List.of("http://files.invalid:81/file?v=1 Basic YTpi"), requests);
         assertEquals(3, Files.size(task.resolve("local/file")));
+    }
+
+    @Test
+    void anInsecureArtifactDoesNotMakeTheNextOneInsecure() throws Exception {
+        CertificateAuthority.in(scratch).issue("web", new CertificateAuthority.Names("", List.of("127.0.0.1")), 1);
+        Vertx loop = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+        try (TaskFiles taskFiles = new TaskFiles(task);
+                ArtifactFetcher fetcher = new ArtifactFetcher(limits, environment)) {
+            PemKeyCertOptions key = new PemKeyCertOptions()
+                    .setCertPath(scratch.resolve("web.pem").toString())
+                    .setKeyPath(scratch.resolve("web-key.pem").toString());
+            int port = loop.createHttpServer(
+                            new HttpServerOptions().setSsl(true).setKeyCertOptions(key))
+                    .requestHandler(request -> request.response().end("page"))
+                    .listen(0, "127.0.0.1")
+                    .await()
+                    .actualPort();
+            String source = "https://127.0.0.1:" + port + "/page";
+            fetcher.fetch(
+                    ArtifactDownload.of(new ArtifactRequest(source, "local/", "any", Map.of(), Map.of(), true)),
+                    taskFiles);
+            assertEquals("page", Files.readString(task.resolve("local/page")));
+            String refusal = refusal(() -> fetcher.fetch(of(source, "local/", "any", Map.of()), taskFiles));
+            assertTrue(refusal.contains("certification path"), refusal);
+        } finally {
+            loop.close().await();
+        }
     }
 
     @Test
