@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * can be exchanged in between. The kernel never follows a symbolic link: the link is read, and its target is walked by
  * the same rules. Mounts are not entered, except for a {@link SecretsDirectory}.
  *
- * <p>Paths are relative to the root. The mounts are those at the time of {@link #of}, so an instance serves one
- * operation. Any thread.
+ * <p>Paths are relative to the root. The mounts may be read only once, so an instance serves one operation. Any thread.
  */
 public final class ConfinedDirectory {
     private static final Path TOP = Path.of("");
@@ -41,12 +40,12 @@ public final class ConfinedDirectory {
 
     private final Path root;
     private final Predicate<Path> isAllowed;
-    private final Set<String> mountPoints;
+    private final MountPoints mountPoints;
 
     private ConfinedDirectory(Path root, Predicate<Path> isAllowed) throws IOException {
         this.root = root.toAbsolutePath().normalize();
         this.isAllowed = isAllowed;
-        mountPoints = MountPoints.below(root);
+        mountPoints = new MountPoints(this.root);
     }
 
     /**
@@ -210,8 +209,8 @@ public final class ConfinedDirectory {
     }
 
     /** Whether something is mounted at this path, which has no links. */
-    public boolean isMountPoint(Path path) {
-        return mountPoints.contains(path.toString());
+    public boolean isMountPoint(Path path) throws IOException {
+        return mountPoints.contains(path);
     }
 
     /**
@@ -248,7 +247,7 @@ public final class ConfinedDirectory {
                 throw new IOException(root.resolve(file.path()) + " is a mount point; unmount it");
             } else if (!file.attributes().isDirectory()) {
                 file.parent().deleteFile(file.name());
-            } else if (file.path().getNameCount() > OPEN_DIRECTORIES_MAX && !holdsMount(file.path())) {
+            } else if (file.path().getNameCount() > OPEN_DIRECTORIES_MAX && !mountPoints.containsBelow(file.path())) {
                 // A task can nest directories deeper than the stack and the file descriptors reach.
                 Path name = Path.of(TaskFiles.STAGING_PREFIX + UUID.randomUUID());
                 file.parent().move(file.name(), deletion.top(), name);
@@ -266,10 +265,6 @@ public final class ConfinedDirectory {
                 deletion.faults().add(e);
             }
         }
-    }
-
-    private boolean holdsMount(Path directory) {
-        return mountPoints.stream().anyMatch(point -> point.startsWith(directory + "/"));
     }
 
     private static List<Path> names(DirectoryStream<Path> directory) throws IOException {

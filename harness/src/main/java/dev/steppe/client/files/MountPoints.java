@@ -13,13 +13,34 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** The kernel's table of mounts. Device numbers would not do: a bind mount has the number of its source. */
+/**
+ * The mount points below a directory. Device numbers would not do: a bind mount has the number of its source. The
+ * kernel's table of mounts is read only where it must be, since it grows with the number of tasks. Any thread.
+ */
 public final class MountPoints {
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int MOUNT_POINT_COLUMN = 4;
 
-    private MountPoints() {}
+    private final Path directory;
+    /** Relative to the directory; null before they were needed. */
+    private volatile @Nullable Set<String> below;
+
+    MountPoints(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Whether something is mounted at this relative path, which has no links. */
+    boolean contains(Path path) throws IOException {
+        Optional<Boolean> known = MountRoots.isMountRoot(directory.resolve(path));
+        return known.isPresent() ? known.get() : below().contains(path.toString());
+    }
+
+    /** Whether something is mounted below this relative path. */
+    boolean containsBelow(Path path) throws IOException {
+        return below().stream().anyMatch(point -> point.startsWith(path + "/"));
+    }
 
     /** The client's mount points, but for those at or below {@code excluded}; parents first. */
     public static SortedSet<Path> outside(Collection<Path> excluded) throws IOException {
@@ -41,15 +62,20 @@ public final class MountPoints {
         }
     }
 
-    /** The mount points below a directory, relative to it; none on a system without the table. */
-    static Set<String> below(Path directory) throws IOException {
-        String prefix = directory.toRealPath() + "/";
-        return all().stream()
-                .filter(point -> point.startsWith(prefix))
-                .map(point -> point.substring(prefix.length()))
-                .collect(Collectors.toUnmodifiableSet());
+    private Set<String> below() throws IOException {
+        Set<String> known = below;
+        if (known == null) {
+            String prefix = directory.toRealPath() + "/";
+            known = all().stream()
+                    .filter(point -> point.startsWith(prefix))
+                    .map(point -> point.substring(prefix.length()))
+                    .collect(Collectors.toUnmodifiableSet());
+            below = known;
+        }
+        return known;
     }
 
+    /** None on a system without the table. */
     private static List<String> all() throws IOException {
         if (!Files.exists(TABLE)) {
             return List.of();

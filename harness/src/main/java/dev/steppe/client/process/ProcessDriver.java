@@ -75,6 +75,7 @@ abstract class ProcessDriver implements DriverValidator {
         context = given;
         String owner = Integer.toHexString(given.directory().toAbsolutePath().hashCode());
         groups = new ControlGroups(GroupHierarchy.ofClient(), name() + "-" + owner);
+        entry = new TaskEntry(given.directory(), given.view());
         StrayRuns.remove(given.directory(), groups());
         if (missing().isEmpty()) {
             SupervisorLink.warmUp(given.directory());
@@ -101,7 +102,6 @@ abstract class ProcessDriver implements DriverValidator {
         RunTable known = runs;
         if (known == null) {
             groups().retain(RunFiles.started(context().directory()));
-            entry = new TaskEntry(context().directory(), context().view());
             known = new RunTable(context().directory(), groups());
             runs = known;
         }
@@ -133,6 +133,7 @@ abstract class ProcessDriver implements DriverValidator {
 
     @Override
     public final void prepareDirectories(TaskLaunch launch) throws DriverFault {
+        opened(entry).onSetup();
         try {
             FileOwner.give(launch.directories(), user(launch.user()));
         } catch (IOException e) {

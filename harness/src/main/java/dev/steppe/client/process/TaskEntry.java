@@ -25,6 +25,7 @@ final class TaskEntry {
 
     private final Path directory;
     private final MachineView view;
+    private final MachineMounts machineMounts = new MachineMounts();
 
     /** @param directory the driver's */
     TaskEntry(Path directory, MachineView view) {
@@ -40,6 +41,11 @@ final class TaskEntry {
                 mounts.close();
             }
         }
+    }
+
+    /** A task is being set up, and will see the machine's mounts as they are now or later. */
+    void onSetup() {
+        machineMounts.invalidate();
     }
 
     /** Writes the file that the command of a run reads, and builds its mounts. */
@@ -101,7 +107,7 @@ final class TaskEntry {
         texts.add(how.workDir());
         return () -> {
             try (MountTree tree = MountTree.empty(top)) {
-                new TaskRoot(tree, launch, view, user).build(isolation, texts);
+                new TaskRoot(tree, launch, view, user, machineMounts).build(isolation, texts);
                 resolution.run(path -> tree.find(path).map(MountTree.Place::file));
                 tree.pivot();
             }
@@ -150,6 +156,7 @@ final class TaskEntry {
                 }
             }
             List<String> line = new ArrayList<>(List.of("setsid"));
+            line.addAll(DefaultSignals.PREFIX);
             line.addAll(script.words(
                     TaskUser.named(membership.user()),
                     membership.capabilities(),
@@ -157,6 +164,22 @@ final class TaskEntry {
             return new ProcessExecSession(builder(line).start(), output);
         } catch (IOException e) {
             throw DriverFault.passing("the command could not be started: " + e);
+        }
+    }
+
+    /** A child of Java ignores the signals that the agent was told to ignore, and a shell cannot undo that. */
+    private static final class DefaultSignals {
+        static final List<String> PREFIX = prefix();
+
+        /** Empty before coreutils 8.31. */
+        private static List<String> prefix() {
+            try {
+                Process trial =
+                        builder(List.of("env", "--default-signal", "true")).start();
+                return ProcessSignals.waitFor(trial) == 0 ? List.of("env", "--default-signal") : List.of();
+            } catch (IOException e) {
+                return List.of();
+            }
         }
     }
 

@@ -5,7 +5,6 @@ import static dev.steppe.client.process.MountTree.ROOT;
 import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.files.MountCalls;
-import dev.steppe.client.files.MountPoints;
 import dev.steppe.client.files.TaskFiles;
 import dev.steppe.client.process.MountTree.Content;
 import dev.steppe.client.process.MountTree.Place;
@@ -51,7 +50,8 @@ final class TaskRoot {
     /** Paths of the machine without links, by where the task sees them. */
     private final Map<Path, Path> shown = new TreeMap<>();
 
-    TaskRoot(MountTree tree, TaskLaunch launch, MachineView view, TaskUser user) throws IOException {
+    TaskRoot(MountTree tree, TaskLaunch launch, MachineView view, TaskUser user, MachineMounts mounts)
+            throws IOException {
         this.tree = tree;
         this.launch = launch;
         own = launch.directories();
@@ -68,7 +68,7 @@ final class TaskRoot {
                 hidden.add(closed.get().toRealPath());
             }
         }
-        machineMounts = MountPoints.outside(hidden);
+        machineMounts = mounts.outside(hidden);
     }
 
     /** Creates the task's directories again if it has removed them, and lets {@code alloc/} lead to the shared one. */
