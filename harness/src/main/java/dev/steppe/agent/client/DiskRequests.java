@@ -59,8 +59,8 @@ public final class DiskRequests implements DiskPeers {
                     }
                     LOG.log(
                             Level.WARNING,
-                            "a sticky disk starts empty; the servers may be of an older release: {0}",
-                            answer);
+                            "a sticky disk starts empty: {0}",
+                            ((GatewayMessage.Refused) answer).sentence());
                     return List.of();
                 });
     }

@@ -312,6 +312,18 @@ final class ArtifactDownloadTest {
     }
 
     @Test
+    void anEndlessDownloadEndsAtTheTimeout() {
+        limits = new ArtifactLimits(1, Long.MAX_VALUE, 0, 1, 1, List.of());
+        server.createContext("/endless", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            while (true) { // until the client hangs up
+                exchange.getResponseBody().write(new byte[4_096]);
+            }
+        });
+        assertTrue(refusal(() -> fetch("endless", "local", "any", Map.of())).endsWith("http_read_timeout"));
+    }
+
+    @Test
     void goesThroughTheProxyOfTheEnvironment() throws Exception {
         files.put("/file", new byte[3]);
         environment = Map.of(
