@@ -144,6 +144,21 @@ final class TaskCheck {
                     "Driver",
                     "is " + driver.name() + ", whose tasks use the node's resolver: network.dns has no effect on them");
         }
+        for (int i = 0; i < settings.mounts().size() && !driver.hasOwnFiles(); i++) {
+            GroupSettings.Mount mount = settings.mounts().get(i);
+            if (!mount.isPrivate()) {
+                findings.add(
+                        Severity.UNSUPPORTED,
+                        "VolumeMounts[" + i + "].PropagationMode",
+                        "is " + mount.propagation() + ", but the driver " + driver.name() + " knows only private");
+            }
+            if (!mount.selinuxLabel().isEmpty()) {
+                findings.add(
+                        Severity.IGNORED,
+                        "VolumeMounts[" + i + "].SELinuxLabel",
+                        "has no effect: only the volumes of containers are relabelled");
+            }
+        }
         try {
             driver.validate(launch(task, settings))
                     .forEach(warning -> findings.add(Severity.IGNORED, "Config", ": " + warning));

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -246,7 +247,26 @@ final class TaskSetup {
                 devices(),
                 mounts(variables),
                 limits(),
-                dns(variables));
+                dns(variables),
+                fixedOwners());
+    }
+
+    private Map<Path, TaskLaunch.FixedOwner> fixedOwners() throws DriverFault {
+        Path own = directories.of(task.name()).task();
+        Map<Path, TaskLaunch.FixedOwner> owners = new TreeMap<>();
+        for (GroupSettings.Template template : settings.templates()) {
+            if (template.uid() != Owner.UNSET || template.gid() != Owner.UNSET) {
+                try {
+                    owners.put(
+                            own.resolveSibling(
+                                    TaskFiles.resolve(own, variables(false).replaced(template.destination()))),
+                            new TaskLaunch.FixedOwner(template.uid() != Owner.UNSET, template.gid() != Owner.UNSET));
+                } catch (EscapingPathException e) {
+                    throw DriverFault.lasting(String.valueOf(e.getMessage()));
+                }
+            }
+        }
+        return owners;
     }
 
     private TaskLaunch.Directories directoriesWithLogs() {
@@ -299,11 +319,16 @@ final class TaskSetup {
             } else if (!driver.hasMounts()) {
                 throw DriverFault.lasting("the driver " + driver.name() + " cannot mount volumes; the task "
                         + task.name() + " wants \"" + mount.volume() + "\"");
+            } else if (!mount.isPrivate() && !driver.hasOwnFiles()) {
+                throw DriverFault.lasting("the driver " + driver.name() + " mounts volumes only privately; remove the"
+                        + " propagation_mode of \"" + mount.volume() + "\"");
             }
             mounts.add(new TaskLaunch.Mount(
                     volume.path(),
                     variables.replaced(mount.destination()),
-                    mount.isReadOnly() || ask.readOnly() || volume.isReadOnly()));
+                    mount.isReadOnly() || ask.readOnly() || volume.isReadOnly(),
+                    mount.propagation(),
+                    mount.selinuxLabel()));
         }
         return mounts;
     }

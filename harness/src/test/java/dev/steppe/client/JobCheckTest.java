@@ -86,6 +86,10 @@ final class JobCheckTest {
             IGNORED     | api.sock | '' | env { A = "unix://${NOMAD_SECRETS_DIR}/api.sock" }
             IGNORED     | looks up services | '' | env { A = "db.service.consul" }
             IGNORED     | read their secrets | '' | driver = "exec"; config {; command = "a"; pid_mode = "host"; }
+            UNSUPPORTED | driver podman has no option "work_dir" | '' | driver = "podman"; config {; image = "a:1"; work_dir = "/"; }
+            UNSUPPORTED | lacks "image_path" | '' | driver = "qemu"; config { accelerator = "tcg" }
+            IGNORED     | without args_allowlist | '' | driver = "qemu"; config {; image_path = "a"; args = ["-vnc", "none"]; }
+            UNSUPPORTED | knows only private | volume "v" {; type = "host"; source = "v"; } | driver = "exec"; config { command = "a" }; volume_mount {; volume = "v"; destination = "/v"; propagation_mode = "host-to-task"; }
             IGNORED     | port_map has no effect | network {; port "a" {}; } | driver = "docker"; config {; image = "a"; network_mode = "host"; port_map { a = 80 }; }
             IGNORED     | only be checked on a node | '' | driver = "docker"; config {; image = "a:1"; shm_size = "${meta.shm}"; }
             """)

@@ -102,8 +102,21 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      * @param volume its name in the group
      * @param destination a path as the task sees it; a relative one begins in the task's directory
      * @param isReadOnly whether this task may not write it, even if others may
+     * @param propagation {@code private}, {@code host-to-task} or {@code bidirectional}
+     * @param selinuxLabel {@code z}, {@code Z} or empty
      */
-    public record Mount(String volume, String destination, boolean isReadOnly) {}
+    public record Mount(
+            String volume, String destination, boolean isReadOnly, String propagation, String selinuxLabel) {
+        /** A private mount without a label. */
+        public Mount(String volume, String destination, boolean isReadOnly) {
+            this(volume, destination, isReadOnly, "private", "");
+        }
+
+        /** Whether later mounts below it show only on the side that made them. */
+        public boolean isPrivate() {
+            return propagation.equals("private");
+        }
+    }
 
     /**
      * How often a task that ended is started again on its node.

@@ -193,20 +193,21 @@ public final class GroupSettingsReader {
 
     private Mount mount(ObjectReader mount) {
         String propagation = mount.keyword("PropagationMode", "private");
-        if (!propagation.equals("private")) {
-            unsupported(mount, "PropagationMode", "is " + JsonText.printable(propagation) + "; clients know private");
-        }
-        if (mount.says("SELinuxLabel")) {
+        if (!List.of("private", "host-to-task", "bidirectional").contains(propagation)) {
             unsupported(
                     mount,
-                    "SELinuxLabel",
-                    "is given, but clients label no volumes; label the directory, and remove it");
+                    "PropagationMode",
+                    "is " + JsonText.printable(propagation) + "; use private, host-to-task or bidirectional");
+        }
+        String label = mount.text("SELinuxLabel", "");
+        if (!List.of("", "z", "Z").contains(label)) {
+            unsupported(mount, "SELinuxLabel", "is " + JsonText.printable(label) + "; use z or Z");
         }
         String destination = mount.text("Destination", "");
         if (destination.isEmpty()) {
             mount.problem("Destination", "is missing; name a path such as /data");
         }
-        return new Mount(mount.text("Volume", ""), destination, mount.flag("ReadOnly", false));
+        return new Mount(mount.text("Volume", ""), destination, mount.flag("ReadOnly", false), propagation, label);
     }
 
     private void refuse(ObjectReader owner, Map<String, String> unsupported) {

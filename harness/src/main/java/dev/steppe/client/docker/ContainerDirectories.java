@@ -84,9 +84,10 @@ final class ContainerDirectories {
 
             private FileVisitResult change(Path file) throws IOException {
                 Owner current = Owner.of(file);
+                TaskLaunch.FixedOwner fixed = launch.fixedOwners().getOrDefault(file, TaskLaunch.FixedOwner.NONE);
                 new Owner(
-                                current.uid() == before.uid() ? owner.uid() : Owner.UNSET,
-                                current.gid() == before.gid() ? owner.gid() : Owner.UNSET)
+                                current.uid() == before.uid() && !fixed.hasUser() ? owner.uid() : Owner.UNSET,
+                                current.gid() == before.gid() && !fixed.hasGroup() ? owner.gid() : Owner.UNSET)
                         .applyTo(file);
                 return FileVisitResult.CONTINUE;
             }

@@ -23,6 +23,8 @@ final class ContainerSpec {
     static final String NOMAD_LABEL = "com.hashicorp.nomad.";
 
     static final long MIB = 1 << 20;
+    private static final Set<String> AUTH_KEYS =
+            Set.of("identitytoken", "password", "server_address", "tls_verify", "username");
     private static final int PORT_MAX = 65_535;
     private static final long CFS_PERIOD_US = 100_000;
     private static final long CFS_MIN_US = 1_000;
@@ -47,6 +49,9 @@ final class ContainerSpec {
         config = launch.config().unread();
         rights = new ContainerRights(settings, launch.directories().task());
         image = ImageSource.of(config, settings);
+        config.textMap("auth").keySet().stream()
+                .filter(key -> !AUTH_KEYS.contains(key))
+                .forEach(key -> warnings.add("auth." + key + " has no effect"));
         body.put("Image", image.name());
         body.put("Labels", labels);
         body.put("HostConfig", host);
@@ -166,14 +171,39 @@ final class ContainerSpec {
         bind(directories.local().toString(), "/local", List.of(), label);
         bind(directories.secrets().toString(), "/secrets", List.of(), label);
         for (TaskLaunch.Mount mount : launch.mounts()) {
-            Map<String, Object> fields = new TreeMap<>();
-            fields.put("Type", "bind");
-            fields.put("Source", mount.source().toString());
-            fields.put("Target", Path.of("/").resolve(mount.destination()).toString());
-            fields.put("ReadOnly", mount.isReadOnly());
-            mounts.add(fields);
+            readMount(mount, mount.selinuxLabel().isEmpty() ? label : mount.selinuxLabel());
         }
         setHost("ReadonlyRootfs", config.flag("readonly_rootfs", false));
+    }
+
+    private void readMount(TaskLaunch.Mount mount, String selinuxLabel) throws DriverFault {
+        String target = Path.of("/").resolve(mount.destination()).toString();
+        String propagation = switch (mount.propagation()) {
+            case "host-to-task" -> "rslave";
+            case "bidirectional" -> rights.privileged("propagation_mode", "rshared");
+            default -> "rprivate";
+        };
+        if (!selinuxLabel.isEmpty()) { // Only the older form of a mount can have a label.
+            if ((mount.source() + target).contains(":")) {
+                throw DriverFault.lasting(
+                        "the volume at " + target + " cannot be relabelled, since a path has a colon");
+            }
+            bind(
+                    mount.source().toString(),
+                    target,
+                    List.of(mount.isReadOnly() ? "ro" : "rw", propagation),
+                    selinuxLabel);
+            return;
+        }
+        Map<String, Object> fields = new TreeMap<>();
+        fields.put("Type", "bind");
+        fields.put("Source", mount.source().toString());
+        fields.put("Target", target);
+        fields.put("ReadOnly", mount.isReadOnly());
+        if (!propagation.equals("rprivate")) {
+            fields.put("BindOptions", Map.of("Propagation", propagation));
+        }
+        mounts.add(fields);
     }
 
     /** Reads {@code volumes}, whose relative sources are paths of the task, or else names of the engine's volumes. */

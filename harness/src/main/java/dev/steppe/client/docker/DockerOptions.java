@@ -65,10 +65,7 @@ final class DockerOptions {
             spec.setHost("Memory", hardBytes);
             spec.setHost("MemoryReservation", limits.memoryBytes());
         }
-        String cores = config.text("cpuset_cpus", "");
-        if (limits.cores().isEmpty()) {
-            spec.setHost("CpusetCpus", cores);
-        }
+        spec.setHost("CpusetCpus", config.text("cpuset_cpus", ""));
     }
 
     private void readRights() throws DriverFault {

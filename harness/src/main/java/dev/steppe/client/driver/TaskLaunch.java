@@ -3,6 +3,7 @@ package dev.steppe.client.driver;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,6 +22,8 @@ import java.util.TreeMap;
  * @param mounts files of the machine that the task sees among its own
  * @param limits how much of the machine it may use
  * @param dns the resolver that its group sets
+ * @param fixedOwners the users and groups that the job has set for files; a driver that hands the task's files over to
+ *     its user leaves these
  */
 public record TaskLaunch(
         String runId,
@@ -34,13 +37,32 @@ public record TaskLaunch(
         List<Device> devices,
         List<Mount> mounts,
         TaskLimits limits,
-        Dns dns) {
+        Dns dns,
+        Map<Path, FixedOwner> fixedOwners) {
     /** Takes copies. */
     public TaskLaunch {
         env = Collections.unmodifiableSortedMap(new TreeMap<>(env));
         ports = List.copyOf(ports);
         devices = List.copyOf(devices);
         mounts = List.copyOf(mounts);
+        fixedOwners = Map.copyOf(fixedOwners);
+    }
+
+    /** A task whose job sets no owner of a file. */
+    public TaskLaunch(
+            String runId,
+            String allocationId,
+            String task,
+            String user,
+            TaskOptions config,
+            SortedMap<String, String> env,
+            Directories directories,
+            List<Port> ports,
+            List<Device> devices,
+            List<Mount> mounts,
+            TaskLimits limits,
+            Dns dns) {
+        this(runId, allocationId, task, user, config, env, directories, ports, devices, mounts, limits, dns, Map.of());
     }
 
     /** A task with the default resolver. */
@@ -152,6 +174,20 @@ public record TaskLaunch(
      * @param destination where the task sees it; a relative path begins in {@link Directories#task}, where the client
      *     has made it
      * @param isReadOnly whether the task may not write it
+     * @param propagation {@code private}, {@code host-to-task} or {@code bidirectional}: who sees later mounts below
+     *     it. Always {@code private} unless the driver {@link TaskDriver#hasOwnFiles}
+     * @param selinuxLabel {@code z} or {@code Z} to have the source relabelled for containers, or empty
      */
-    public record Mount(Path source, String destination, boolean isReadOnly) {}
+    public record Mount(Path source, String destination, boolean isReadOnly, String propagation, String selinuxLabel) {
+        /** A private mount without a label. */
+        public Mount(Path source, String destination, boolean isReadOnly) {
+            this(source, destination, isReadOnly, "private", "");
+        }
+    }
+
+    /** Whether the job has set the user and the group of a file. */
+    public record FixedOwner(boolean hasUser, boolean hasGroup) {
+        /** Neither. */
+        public static final FixedOwner NONE = new FixedOwner(false, false);
+    }
 }

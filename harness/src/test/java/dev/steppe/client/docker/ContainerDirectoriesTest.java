@@ -2,12 +2,14 @@ package dev.steppe.client.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.client.files.Owner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +66,34 @@ final class ContainerDirectoriesTest {
         assertThrows(
                 DriverFault.class,
                 () -> check("mount", Map.of("type", "bind", "source", "local/out/new", "target", "/a")));
+    }
+
+    @Test
+    void handsOverAllButLinkTargetsAndWhatTheJobHasFixed() throws IOException {
+        assumeTrue(Owner.of(task).equals(new Owner(0, 0)), "skipped: only root can change owners");
+        Path plain = Files.createFile(task.resolve("secrets/plain"));
+        Path fixed = Files.createFile(task.resolve("local/fixed"));
+        Path outside = Files.createFile(allocation.resolve("outside"));
+        Files.createSymbolicLink(task.resolve("local/out"), allocation);
+        TaskLaunch base = launch("args", "a");
+        TaskLaunch launch = new TaskLaunch(
+                "run",
+                "allocation",
+                "main",
+                "app",
+                base.config(),
+                base.env(),
+                base.directories(),
+                List.of(),
+                List.of(),
+                List.of(),
+                base.limits(),
+                base.dns(),
+                Map.of(fixed, new TaskLaunch.FixedOwner(true, false)));
+        ContainerDirectories.handOver(launch, new Owner(7, 8));
+        assertEquals(
+                List.of(new Owner(7, 8), new Owner(7, 8), new Owner(0, 8), new Owner(0, 0)),
+                List.of(Owner.of(task), Owner.of(plain), Owner.of(fixed), Owner.of(outside)));
     }
 
     @Test
