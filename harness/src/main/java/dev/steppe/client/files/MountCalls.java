@@ -30,6 +30,7 @@ public final class MountCalls {
     private static final int UMOUNT_NOFOLLOW = 8;
     private static final int CLONE_NEWNS = 1 << 17;
 
+    private static final int UMASK = 022;
     private static final int O_CLOEXEC = 1 << 19;
     private static final int O_PATH = 1 << 21;
     private static final int AT_FDCWD = -100;
@@ -51,6 +52,8 @@ public final class MountCalls {
         static native int umount2(String target, int flags);
 
         static native int unshare(int flags);
+
+        static native int umask(int mask);
 
         static native int chdir(String path);
 
@@ -95,19 +98,33 @@ public final class MountCalls {
 
     /**
      * Gives the calling thread a copy of its mount namespace, for the rest of its life. Later mounts of the machine
-     * propagate into the copy, but none out of it.
+     * propagate into the copy, but none out of it. The thread's umask becomes 022.
      *
      * @return the namespace, which lasts while the descriptor is open or a process is in it
      */
     public static Descriptor unshare() throws IOException {
         check(Libc.unshare(CLONE_NEWNS), "create a mount namespace");
+        Libc.umask(UMASK); // The thread's own by now.
         mount(null, Path.of("/"), null, MS_REC | MS_SLAVE, null);
         return new Descriptor(check(Libc.open("/proc/thread-self/ns/mnt", O_CLOEXEC), "open a mount namespace"));
     }
 
     /** Refers to a file without opening it for reading, and to a symbolic link itself. */
     public static Descriptor pin(Path file) throws IOException {
-        return new Descriptor(check(Libc.open(file.toString(), O_PATH | O_CLOEXEC | Libc.O_NOFOLLOW), "open " + file));
+        Descriptor descriptor = pinIfPresent(file);
+        if (descriptor == null) {
+            throw new NoSuchFileException(file.toString());
+        }
+        return descriptor;
+    }
+
+    /** As {@link #pin}; null if the file is missing. */
+    public static @Nullable Descriptor pinIfPresent(Path file) throws IOException {
+        int result = Libc.open(file.toString(), O_PATH | O_CLOEXEC | Libc.O_NOFOLLOW);
+        if (result < 0 && Native.getLastError() == ENOENT) {
+            return null;
+        }
+        return new Descriptor(check(result, "open " + file));
     }
 
     /** Mounts a new file system in memory, without devices and set-user-ID programs. */

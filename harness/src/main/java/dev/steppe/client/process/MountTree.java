@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,13 +36,13 @@ final class MountTree implements AutoCloseable {
     private static final Path SELF = Path.of(".");
     private static final String NAME = "steppe";
     private static final int LINKS_MAX = 40; // as in Linux
-    private static final int DIRECTORY_MODE = 0755;
-    private static final int FILE_MODE = 0644;
 
     private final Path top;
     private final List<Descriptor> descriptors = new ArrayList<>();
     /** What each mount holds, by its path. */
     private final Map<Path, Content> mounts = new TreeMap<>();
+    /** Directories that walks have passed and no mount has covered since, by their paths. */
+    private final Map<Path, Place> visited = new HashMap<>();
     /** The root's descriptor. */
     private final Path root;
 
@@ -55,7 +56,7 @@ final class MountTree implements AutoCloseable {
 
     /** What a walk does where a name is missing. */
     private enum Missing {
-        FAIL,
+        GIVE_UP,
         CREATE_DIRECTORY,
         CREATE_FILE
     }
@@ -90,20 +91,30 @@ final class MountTree implements AutoCloseable {
     /** The file at a path; empty if there is none. */
     Optional<Place> find(Path path) throws IOException {
         try {
-            return Optional.of(walk(path, Missing.FAIL));
-        } catch (NoSuchFileException | NotDirectoryException absent) {
+            return walk(path, Missing.GIVE_UP);
+        } catch (NotDirectoryException absent) {
             return Optional.empty();
         }
     }
 
+    private Place reach(Path path, Missing missing) throws IOException {
+        return walk(path, missing).orElseThrow(() -> new NoSuchFileException(path.toString()));
+    }
+
     /** Creates a directory with its parents, unless it exists. */
     Place createDirectory(Path path) throws IOException {
-        return walk(path, Missing.CREATE_DIRECTORY);
+        return reach(path, Missing.CREATE_DIRECTORY);
+    }
+
+    /** Shows an entry of the machine's root under its name, which is free. Needs no walk, and so is quick. */
+    void copyFromRoot(Path name) throws IOException {
+        copy(ROOT.resolve(name), root.resolve(name));
+        mounts.put(ROOT.resolve(name), Content.OF_MACHINE);
     }
 
     /** Creates a symbolic link in the root, unless the name is taken. */
     void link(Path name, Path target) throws IOException {
-        if (!Files.exists(root.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+        if (!mounts.containsKey(ROOT.resolve(name)) && !Files.exists(root.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
             Files.createSymbolicLink(root.resolve(name), target);
         }
     }
@@ -120,12 +131,12 @@ final class MountTree implements AutoCloseable {
         Place place = mountPoint(source, path);
         MountCalls.bind(source, place.file());
         mounted(place, content);
-        return walk(place.path(), Missing.FAIL);
+        return reach(place.path(), Missing.GIVE_UP);
     }
 
     private Place mountPoint(Path source, Path path) throws IOException {
         boolean isDirectory = attributes(source).isDirectory();
-        Place place = walk(path, isDirectory ? Missing.CREATE_DIRECTORY : Missing.CREATE_FILE);
+        Place place = reach(path, isDirectory ? Missing.CREATE_DIRECTORY : Missing.CREATE_FILE);
         if (attributes(place.file()).isDirectory() != isDirectory) {
             throw new IOException(
                     isDirectory
@@ -149,10 +160,10 @@ final class MountTree implements AutoCloseable {
         Path name = file.getFileName();
         Place parent = mirror(createDirectory(file.resolve("..").normalize()), name);
         Files.writeString(parent.file().resolve(name), text);
-        Files.setAttribute(parent.file().resolve(name), "unix:mode", FILE_MODE);
     }
 
     private void mounted(Place place, Content content) {
+        visited.keySet().removeIf(path -> path.startsWith(place.path()));
         mounts.keySet().removeIf(path -> path.startsWith(place.path()));
         mounts.put(place.path(), content);
     }
@@ -174,7 +185,7 @@ final class MountTree implements AutoCloseable {
         return Content.OF_MACHINE;
     }
 
-    private Place walk(Path path, Missing missing) throws IOException {
+    private Optional<Place> walk(Path path, Missing missing) throws IOException {
         Deque<Path> names = new ArrayDeque<>();
         push(names, path);
         Place at = new Place(ROOT, root);
@@ -186,17 +197,19 @@ final class MountTree implements AutoCloseable {
                 at = new Place(ROOT, root);
                 continue;
             }
-            Path file;
-            try {
-                file = pin(at.file().resolve(name));
-            } catch (NoSuchFileException absent) {
-                if (missing == Missing.FAIL) {
-                    throw new NoSuchFileException(path.toString());
-                }
-                at = contentAt(at.path()) == Content.OF_TASK ? at : mirror(at, name);
-                create(at, name, names.isEmpty() && missing == Missing.CREATE_FILE);
-                file = pin(at.file().resolve(name));
+            Place known = visited.get(at.path().resolve(name));
+            if (known != null) {
+                at = known;
+                continue;
             }
+            Descriptor found = MountCalls.pinIfPresent(at.file().resolve(name));
+            if (found == null && missing == Missing.GIVE_UP) {
+                return Optional.empty();
+            } else if (found == null) {
+                at = contentAt(at.path()) == Content.OF_TASK ? at : mirror(at, name);
+                found = create(at, name, names.isEmpty() && missing == Missing.CREATE_FILE);
+            }
+            Path file = keep(found);
             BasicFileAttributes attributes = attributes(file);
             if (attributes.isSymbolicLink()) {
                 if (++linkCount > LINKS_MAX) {
@@ -204,13 +217,16 @@ final class MountTree implements AutoCloseable {
                 }
                 push(names, at.path().resolve(Files.readSymbolicLink(at.file().resolve(name))));
                 at = new Place(ROOT, root);
-            } else if (attributes.isDirectory() || names.isEmpty()) {
+            } else if (attributes.isDirectory()) {
+                at = new Place(at.path().resolve(name), file);
+                visited.put(at.path(), at);
+            } else if (names.isEmpty()) {
                 at = new Place(at.path().resolve(name), file);
             } else {
                 throw new NotDirectoryException(at.path().resolve(name).toString());
             }
         }
-        return at;
+        return Optional.of(at);
     }
 
     private static void push(Deque<Path> names, Path path) {
@@ -221,22 +237,22 @@ final class MountTree implements AutoCloseable {
         }
     }
 
-    /** The new file belongs to the owner of its directory. */
-    private void create(Place parent, Path name, boolean isFile) throws IOException {
+    /** A new directory belongs to the owner of its parent. */
+    private Descriptor create(Place parent, Path name, boolean isFile) throws IOException {
         Path created = parent.file().resolve(name);
         if (isFile) {
-            Files.createFile(created);
-            return;
+            return MountCalls.pin(Files.createFile(created));
         }
-        Path directory = pin(Files.createDirectory(created));
-        if (!attributes(directory).isDirectory()) {
-            throw new NotDirectoryException(parent.path().resolve(name).toString());
+        Files.createDirectory(created);
+        int uid = (int) Files.getAttribute(parent.file(), "unix:uid");
+        if (uid != 0) {
+            // Not what the task may have put in its place meanwhile, such as a hard link.
+            Path directory = pin(created);
+            if (attributes(directory).isDirectory()) {
+                Files.setAttribute(directory, "unix:uid", uid);
+            }
         }
-        Files.setAttribute(directory, "unix:mode", DIRECTORY_MODE); // not the umask's
-        Owner owner = owner(parent.file());
-        if (owner.uid() != 0) {
-            Files.setAttribute(directory, "unix:uid", owner.uid());
-        }
+        return MountCalls.pin(created);
     }
 
     /** Replaces a directory by one in memory that has the same entries, but for {@code omitted}. */
@@ -250,8 +266,9 @@ final class MountTree implements AutoCloseable {
         List<Path> names = names(directory.file());
         Content content = contentAt(directory.path());
         MountCalls.mountTmpfs(NAME, directory.file(), options);
+        visited.keySet().removeIf(path -> path.startsWith(directory.path()));
         mounts.put(directory.path(), Content.OF_TASK);
-        Place mirror = walk(directory.path(), Missing.FAIL);
+        Place mirror = reach(directory.path(), Missing.GIVE_UP);
         for (Path name : names) {
             if (!name.equals(omitted)) {
                 // The descriptor still refers to the directory beneath the new mount.
@@ -285,7 +302,10 @@ final class MountTree implements AutoCloseable {
 
     /** A path that keeps leading to this file, or symbolic link, until the tree is closed. */
     Path pin(Path file) throws IOException {
-        Descriptor descriptor = MountCalls.pin(file);
+        return keep(MountCalls.pin(file));
+    }
+
+    private Path keep(Descriptor descriptor) {
         descriptors.add(descriptor);
         return descriptor.path();
     }

@@ -115,10 +115,10 @@ final class TaskRoot {
             if (NOT_OF_MACHINE.contains(name.toString())) {
                 continue;
             }
-            if (Files.isSymbolicLink(entry)) {
-                tree.link(name, Files.readSymbolicLink(entry));
-            } else {
+            if (holdsHidden(entry)) {
                 show(entry, entry);
+            } else {
+                tree.copyFromRoot(name);
             }
         }
     }
@@ -177,7 +177,7 @@ final class TaskRoot {
     private void show(Path source, Path path) throws IOException {
         shown.put(path, source);
         try {
-            if (hidden.stream().noneMatch(secret -> secret.startsWith(source) && Files.isDirectory(secret))) {
+            if (!holdsHidden(source)) {
                 tree.bindTree(source, path, Content.OF_MACHINE);
                 return;
             }
@@ -194,6 +194,10 @@ final class TaskRoot {
                 show(mount, path.resolve(source.relativize(mount)));
             }
         }
+    }
+
+    private boolean holdsHidden(Path source) {
+        return hidden.stream().anyMatch(secret -> secret.startsWith(source));
     }
 
     private void hide() throws IOException {
