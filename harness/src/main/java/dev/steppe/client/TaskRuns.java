@@ -66,16 +66,26 @@ final class TaskRuns {
      */
     void start(int number, Callable<TaskLaunch> launch, Consumer<String> events, Outcome<RunningTask> then) {
         FutureTask<TaskLaunch> fetch = new FutureTask<>(() -> {
-            remove(number - 1); // A start that seemed to fail may have succeeded after all.
+            remove(number - 1); // Also a run whose start failed while its driver was out of reach.
             TaskLaunch fetched = launch.call();
             parts.driver(driverName).fetch(fetched, event -> parts.loop().execute(() -> events.accept(event)));
             return fetched;
         });
         fetching = fetch;
-        call(() -> parts.driver(driverName).start(resultOf(fetch)), (started, fault) -> {
+        call(() -> startOrRemove(number, resultOf(fetch)), (started, fault) -> {
             fetching = null;
             then.accept(started, fault);
         });
+    }
+
+    /** A start that seems to fail may have succeeded, and its task must not run on unseen. */
+    private RunningTask startOrRemove(int number, TaskLaunch launch) throws DriverFault {
+        try {
+            return parts.driver(driverName).start(launch);
+        } catch (DriverFault fault) {
+            removeOrWarn(number);
+            throw fault;
+        }
     }
 
     private static TaskLaunch resultOf(FutureTask<TaskLaunch> fetch) throws Exception {
@@ -114,12 +124,14 @@ final class TaskRuns {
 
     /** Lets a worker {@link #remove} them. */
     void removeLater(int lastNumber) {
-        parts.machine().workersOf(driverName).execute(() -> {
-            try {
-                remove(lastNumber);
-            } catch (DriverFault e) {
-                LOG.log(Level.WARNING, "what remains of " + id(lastNumber) + " could not be removed", e);
-            }
-        });
+        parts.machine().workersOf(driverName).execute(() -> removeOrWarn(lastNumber));
+    }
+
+    private void removeOrWarn(int lastNumber) {
+        try {
+            remove(lastNumber);
+        } catch (DriverFault e) {
+            LOG.log(Level.WARNING, "what remains of " + id(lastNumber) + " could not be removed", e);
+        }
     }
 }

@@ -16,6 +16,8 @@ enum NodeEvent {
     WIPE_RECORDS,
     /** The same with the node's id, so that the machine registers as a new node. */
     WIPE_DIRECTORY,
+    /** An operator declares it down, though its agent may have contact. */
+    SET_DOWN,
     /** Its wall clock is set an hour ahead, or back. */
     SET_CLOCK,
     /** One of its tasks fails. */

@@ -25,6 +25,6 @@ record Rates(int message, int entry, int health, int fault, int node, int machin
                 (int) random.skewed(80),
                 random.below(500),
                 random.below(400),
-                (int) random.skewed(100));
+                (int) random.skewed(200));
     }
 }

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All regions, the links between them, and the time. Events run one after the other; what happens follows from the
@@ -51,6 +52,7 @@ final class RegionWorld {
     private final TreeSet<String> cutOff = new TreeSet<>();
     private final List<String> steps = new ArrayList<>();
     private final RolloutChecker checker;
+    private @Nullable InvariantViolated violation;
     private long nowNs;
     private long sentCount;
     private int eventsInSecond;
@@ -151,6 +153,13 @@ final class RegionWorld {
         trace.write(nowNs, who, what);
     }
 
+    /** Ends the run after the current event. A client would take an exception for a fault of its driver. */
+    void violate(String rule, String detail) {
+        if (violation == null) {
+            violation = new InvariantViolated(rule, detail);
+        }
+    }
+
     /** Schedules {@code deed} after the current event, {@code delayMs} later. */
     void after(long delayMs, Runnable deed) {
         events.at(nowNs + TimeUnit.MILLISECONDS.toNanos(delayMs), deed);
@@ -176,6 +185,9 @@ final class RegionWorld {
             }
             nowNs = events.nextNs();
             events.doNext();
+            if (violation != null) {
+                throw violation;
+            }
         }
         nowNs = endNs;
         return isReached.getAsBoolean();

@@ -17,7 +17,7 @@ final class SimNode {
     private static final long HOUR_MS = 3_600_000;
     private static final long EPOCH_MS = 1_700_000_000_000L;
     /** One in so many of the deviations that the rate allows. */
-    private static final int RARITY = 10;
+    private static final int RARITY = 20;
 
     private final SimRegion region;
     private final RegionWorld world;

@@ -100,6 +100,12 @@ final class SimOperator {
             case DAMAGE_RECORDS -> node.damageRecords();
             case WIPE_RECORDS -> node.wipe(false);
             case WIPE_DIRECTORY -> node.wipe(true);
+            case SET_DOWN -> {
+                world.tell(node.name(), "is declared down");
+                propose(
+                        node.region(),
+                        new Command.SetNodeStatus(List.of(node.declared().id()), NodeStatus.DOWN));
+            }
             case SET_CLOCK -> node.setClock();
             case CRASH_TASK ->
                 node.drawTask().ifPresent(task -> {

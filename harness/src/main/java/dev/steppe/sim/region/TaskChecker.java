@@ -1,6 +1,5 @@
 package dev.steppe.sim.region;
 
-import dev.steppe.check.InvariantViolated;
 import dev.steppe.client.driver.TaskExit;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
@@ -311,7 +310,7 @@ final class TaskChecker {
 
     private void require(boolean holds, String rule, String detail) {
         if (!holds) {
-            throw new InvariantViolated(rule, region.name() + ": " + detail);
+            world.violate(rule, region.name() + ": " + detail);
         }
     }
 }
