@@ -189,6 +189,11 @@ final class SubmissionsCodec {
     private int commonEnd(int lengthBytes, int begin) {
         int most = Math.min(lengthBytes, lengthBefore) - begin;
         int count = 0;
+        while (count + Long.BYTES <= most
+                && bytes.getLong(lengthBytes - count - Long.BYTES)
+                        == bytesBefore.getLong(lengthBefore - count - Long.BYTES)) {
+            count += Long.BYTES;
+        }
         while (count < most
                 && bytes.getByte(lengthBytes - count - 1) == bytesBefore.getByte(lengthBefore - count - 1)) {
             count++;

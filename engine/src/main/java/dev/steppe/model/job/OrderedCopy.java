@@ -1,5 +1,6 @@
 package dev.steppe.model.job;
 
+import dev.steppe.base.Required;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,8 +11,7 @@ public final class OrderedCopy {
 
     /** An immutable copy. */
     public static <V> SortedMap<String, V> of(SortedMap<String, V> map) {
-        // Most maps are empty, and a region stores millions of them.
-        return map.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
+        return Required.map("map", map);
     }
 
     /** The union of both maps; entries of {@code above} take precedence. */
