@@ -36,7 +36,7 @@ final class ArchitectureTest {
                     model.job        | DETERMINISTIC | model.condition model.job.need model.job.policy model.timetable
                     model.config     | DETERMINISTIC | model.job
                     model.node       | DETERMINISTIC | model.job
-                    model.placement  | DETERMINISTIC | model.job model.job.policy
+                    model.placement  | DETERMINISTIC | model.job model.job.policy model.job.need model.node
                     model.retention  | DETERMINISTIC | model.placement
                     model.rollout    | DETERMINISTIC | model.job model.placement
                     model.refusal    | DETERMINISTIC | model.job model.placement

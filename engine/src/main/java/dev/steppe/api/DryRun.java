@@ -4,6 +4,7 @@ import dev.steppe.base.Required;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.QueueStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,8 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param version the version that the job would have; -1 if refused
  * @param groups one for each group, in the order of the job; empty if refused, and for a periodic or parameterized job,
  *     which does not run itself
+ * @param queuePlace where the job would wait for the allocations that found no node; null if it would not wait
  */
-public record DryRun(String refusal, long index, long version, List<GroupPlan> groups) {
+public record DryRun(
+        String refusal, long index, long version, List<GroupPlan> groups, QueueStatus.@Nullable Place queuePlace) {
+    /** Of a job that would not wait. */
+    public DryRun(String refusal, long index, long version, List<GroupPlan> groups) {
+        this(refusal, index, version, groups, null);
+    }
+
     /** Takes an ordered copy. */
     public DryRun {
         Required.value("DryRun.refusal", refusal);

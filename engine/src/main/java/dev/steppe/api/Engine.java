@@ -2,6 +2,7 @@ package dev.steppe.api;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -10,6 +11,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.Member;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A scheduler, durable in its directory; alone, or one of several that keep the same state
@@ -194,6 +197,38 @@ public interface Engine extends AutoCloseable {
 
     /** Sets how this region schedules from now on. */
     CompletableFuture<EngineAnswer> configure(SchedulerConfig config);
+
+    /** Sets when waiting jobs of this region hold the nodes that they need ({@code engine/docs/queue.md}). */
+    default CompletableFuture<EngineAnswer> setReservation(ReservationConfig config) {
+        return notSupported();
+    }
+
+    /**
+     * The same for the jobs of one node pool, which is stored if it is not yet. Refused for {@code default} and
+     * {@code all}, which follow the region.
+     *
+     * @param config null = the pool follows the region again
+     */
+    default CompletableFuture<EngineAnswer> setReservation(String nodePool, @Nullable ReservationConfig config) {
+        return notSupported();
+    }
+
+    /**
+     * Sets the weight by which a namespace shares a full fleet with the others.
+     *
+     * @param weight 1 to 10,000; 0 = none, which counts as 1 while another namespace has a weight
+     */
+    default CompletableFuture<EngineAnswer> setWeight(String namespace, int weight) {
+        return notSupported();
+    }
+
+    /**
+     * The jobs that wait for capacity in the newest state, in order, and what they need together. Reads all of them on
+     * the calling thread. Reserved nodes are known only on the server that leads.
+     */
+    default QueueStatus queue() {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
+    }
 
     /**
      * Reports the state of allocations on a node; allocations that are not named keep theirs. A deployment waits for

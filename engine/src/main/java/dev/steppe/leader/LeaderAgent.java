@@ -9,8 +9,10 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.LeaderRequests;
 import dev.steppe.gateway.LinkEvent;
 import dev.steppe.gateway.VariableReader;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
@@ -114,6 +116,11 @@ public final class LeaderAgent implements WakeableAgent {
     /** Sets who begins epochs; without, the state keeps no wall-clock times. Call it before the agent runs. */
     public void connect(EpochStarter starter) {
         epochs = starter;
+    }
+
+    /** Sets how the region reserves nodes if it has no such setting yet. Call it before the agent runs. */
+    public void presetReservation(ReservationConfig config) {
+        newRegion.preset(config);
     }
 
     /** Lets this server declare the region's namespaces when it leads. Call it before the agent runs. */
@@ -246,6 +253,11 @@ public final class LeaderAgent implements WakeableAgent {
 
     void onServerEvent(LinkEvent event) {
         event.deliver(toLeader);
+    }
+
+    /** See {@link LeaderTasks#queueView()}. Any thread. */
+    public @Nullable QueueView queueView() {
+        return leaderTasks.queueView();
     }
 
     /** See {@link LeaderTasks#skippedJobs()}. Any thread. */

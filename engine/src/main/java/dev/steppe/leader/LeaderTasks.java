@@ -43,7 +43,7 @@ public final class LeaderTasks {
     private final Set<Long> failedOnce = new HashSet<>();
 
     private @Nullable StateView view;
-    private @Nullable QueueView shown;
+    private volatile @Nullable QueueView shown;
     private long term;
     private long nowMs;
 
@@ -137,6 +137,12 @@ public final class LeaderTasks {
         if (heartbeats != null) {
             heartbeats.published(newView, nowMs);
         }
+    }
+
+    /** The claims of waiting jobs; null if none waits, or this server does not lead. Any thread. */
+    @Nullable
+    QueueView queueView() {
+        return shown;
     }
 
     /** Periodic jobs that cannot start a child, each with the reason in a sentence. Any thread. */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the allocations of one attempt from nodes that jobs ahead in the queue claim. Used for one attempt. */
 final class ClaimFilter {
-    private static final String GRANTED = "granted to a job ahead in the queue";
-    private static final String RESERVED = "reserved for a job ahead in the queue";
+    static final String GRANTED = "granted to a job ahead in the queue";
+    static final String RESERVED = "reserved for a job ahead in the queue";
 
     private final Claims claims;
     private final JobKey job;

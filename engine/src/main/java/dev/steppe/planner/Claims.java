@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.GroupFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,13 @@ public final class Claims {
         this.nowMs = nowMs;
         this.byOrdinal = byOrdinal;
         this.hasShares = hasShares;
+    }
+
+    /**
+     * Whether a {@linkplain GroupFailure#exhaustedBy reason} says that a node was claimed, and not that it was full.
+     */
+    public static boolean isReason(String reason) {
+        return reason.equals(ClaimFilter.GRANTED) || reason.equals(ClaimFilter.RESERVED);
     }
 
     /** The view whose ordinals these claims use. */

@@ -184,8 +184,15 @@ public final class Planner {
 
     /** The same as if {@code submitted} were the current version of the job. */
     public Explanation explain(Evaluation evaluation, StateView view, JobVersion submitted) {
+        return explain(evaluation, view, submitted, Claims.NONE, QueuePosition.LAST);
+    }
+
+    /** The same for a job at {@code position} of the queue. */
+    public Explanation explain(
+            Evaluation evaluation, StateView view, JobVersion submitted, Claims claims, QueuePosition position) {
         Attempt attempt = new Attempt(evaluation, proposalOn(view));
         attempt.submitted = submitted;
+        attempt.claims = ClaimFilter.of(claims, submitted, position);
         return attempt.explanation();
     }
 
@@ -413,7 +420,11 @@ public final class Planner {
             draft.failedTerms().forEach((group, groupContext) -> {
                 List<NodeVerdict> verdicts = draft.verdicts(group);
                 nodes.put(group, verdicts);
-                Remedy remedy = new RemedySearch(proposal, search, memo, groupContext).find(verdicts);
+                // No smaller request helps on a node that is kept for another job.
+                List<NodeVerdict> unclaimed = verdicts.stream()
+                        .filter(verdict -> verdict.reasons().stream().noneMatch(Claims::isReason))
+                        .toList();
+                Remedy remedy = new RemedySearch(proposal, search, memo, groupContext).find(unclaimed);
                 if (remedy != null) {
                     remedies.put(group, remedy);
                 }

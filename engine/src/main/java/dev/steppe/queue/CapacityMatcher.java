@@ -203,7 +203,7 @@ final class CapacityMatcher {
         }
         int order = shares == null
                 ? Waiter.ORDER.compare(left.waiter, right.waiter)
-                : shares.compare(left.waiter, right.waiter);
+                : shares.compare(left.waiter.job, left.waiter.position, right.waiter.job, right.waiter.position);
         return order <= 0 ? left : right;
     }
 

@@ -67,6 +67,27 @@ final class DemandReader {
         return row.blockage().classes().isEmpty() && row.blockage().least().equals(Resources.NONE);
     }
 
+    /** How many allocations of the group the blocked evaluation {@code row} of the job waits with. */
+    static int waitingCount(Evaluation row, JobVersion current, TaskGroup group, StateView view) {
+        int unplacedCount = 0;
+        for (GroupFailure failure : row.failures()) {
+            unplacedCount += failure.group().equals(group.name()) ? Math.max(1, failure.unplacedCount()) : 0;
+        }
+        Job job = current.spec();
+        if (!job.allAtOnce() || job.type().isOnEveryNode() || row.failures().isEmpty()) {
+            return unplacedCount;
+        }
+        // The allocations that found a node were dropped with the others.
+        long placedCount = view.allocationsOfJob(job.key()).stream()
+                .filter(allocation -> allocation.slot().group().equals(group.name())
+                        && allocation.origin().jobCreateIndex()
+                                == current.indexes().createIndex()
+                        && allocation.origin().jobVersion() == current.version()
+                        && !allocation.isServerTerminal())
+                .count();
+        return (int) Math.max(unplacedCount, group.count() - placedCount);
+    }
+
     private String partitionOf(Waiter waiter) {
         return hasShares ? waiter.job.namespace() : "";
     }
@@ -105,34 +126,12 @@ final class DemandReader {
         void addTo(List<Demand> demands) {
             for (JobVersion version : versions) {
                 for (TaskGroup group : version.spec().groups()) {
-                    int count = waitingCount(group);
+                    int count = waitingCount(waiter.row, current, group, view);
                     if (count > 0) {
                         demands.add(demand(demands.size(), version, group, count));
                     }
                 }
             }
-        }
-
-        private int waitingCount(TaskGroup group) {
-            int unplacedCount = 0;
-            for (GroupFailure failure : waiter.row.failures()) {
-                unplacedCount += failure.group().equals(group.name()) ? Math.max(1, failure.unplacedCount()) : 0;
-            }
-            Job job = current.spec();
-            if (!job.allAtOnce()
-                    || job.type().isOnEveryNode()
-                    || waiter.row.failures().isEmpty()) {
-                return unplacedCount;
-            }
-            // The allocations that found a node were dropped with the others.
-            long placedCount = allocations.stream()
-                    .filter(allocation -> allocation.slot().group().equals(group.name())
-                            && allocation.origin().jobCreateIndex()
-                                    == current.indexes().createIndex()
-                            && allocation.origin().jobVersion() == current.version()
-                            && !allocation.isServerTerminal())
-                    .count();
-            return (int) Math.max(unplacedCount, group.count() - placedCount);
         }
 
         private Demand demand(int number, JobVersion version, TaskGroup group, int count) {

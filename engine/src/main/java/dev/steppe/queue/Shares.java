@@ -1,10 +1,13 @@
 package dev.steppe.queue;
 
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.planner.QueuePosition;
 import dev.steppe.state.NamespaceUsage;
 import dev.steppe.state.StateView;
 import java.math.BigInteger;
@@ -49,10 +52,14 @@ final class Shares {
      */
     void grant(Demand demand, int count) {
         if (demand.needs != null && !demand.isAllAtOnce()) {
-            String namespace = demand.waiter.job.namespace();
-            usage.add(namespace, Usage.of(demand.needs.group()).times(count));
-            shares.remove(namespace);
+            add(demand.waiter.job, demand.needs.group(), count);
         }
+    }
+
+    /** Counts {@code count} more allocations of the job's group as used. */
+    void add(JobKey job, TaskGroup group, int count) {
+        usage.add(job.namespace(), Usage.of(group).times(count));
+        shares.remove(job.namespace());
     }
 
     /** The largest fraction of the fleet's CPU, memory or devices that the namespace uses, divided by its weight. */
@@ -68,11 +75,11 @@ final class Shares {
     }
 
     /** The order of service: priority, then the smaller share, then age. */
-    int compare(Waiter left, Waiter right) {
-        int order = left.position.priority() == right.position.priority()
-                ? Long.compare(of(left.job.namespace()), of(right.job.namespace()))
+    int compare(JobKey left, QueuePosition leftPosition, JobKey right, QueuePosition rightPosition) {
+        int order = leftPosition.priority() == rightPosition.priority()
+                ? Long.compare(of(left.namespace()), of(right.namespace()))
                 : 0;
-        return order == 0 ? Waiter.ORDER.compare(left, right) : order;
+        return order == 0 ? leftPosition.compareTo(rightPosition) : order;
     }
 
     private static long fraction(long used, long capacity) {

@@ -18,11 +18,15 @@ import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Waiting;
+import dev.steppe.planner.Claims;
 import dev.steppe.planner.Explanation;
 import dev.steppe.planner.NodeVerdict;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.Remedy;
+import dev.steppe.queue.QueueReport;
+import dev.steppe.queue.QueueView;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Shard;
 import dev.steppe.reconcile.ReconcileResult.DesiredUpdates;
@@ -50,34 +54,47 @@ final class DryRunPlanner {
         this.explanation = explanation;
     }
 
-    /** {@code scorers}: those of the engine's planners. */
-    static DryRun plan(Job job, StateView view, List<Scorer> scorers) {
+    /**
+     * What a job is planned on.
+     *
+     * @param queue the claims of waiting jobs; null if there are none, or this server does not lead
+     * @param scorers those of the engine's planners
+     */
+    record Basis(StateView view, @Nullable QueueView queue, List<Scorer> scorers) {
+        /** Claims name nodes by ordinals, which hold as long as no node changes. */
+        Claims claims() {
+            return queue != null && queue.view().nodeHash() == view.nodeHash() ? queue.claims() : Claims.NONE;
+        }
+    }
+
+    static DryRun plan(Job job, Basis basis) {
         if (job.multiregion() != null) {
             return DryRun.refused("Multiregion names other regions, which are not asked: leave it out to see what this"
                     + " region would do");
         }
-        return planHere(job, view, scorers);
+        return planHere(job, basis);
     }
 
     /**
      * What {@code region} would do with its copy of a job of several regions, as soon as it is its turn; the same as
      * {@link #plan} for a job of one region.
      */
-    static DryRun planIn(String region, Job job, StateView view, List<Scorer> scorers) {
+    static DryRun planIn(String region, Job job, Basis basis) {
         Multiregion multiregion = job.multiregion();
         if (multiregion == null) {
-            return planHere(job, view, scorers);
+            return planHere(job, basis);
         }
         for (Multiregion.RegionSpec one : multiregion.regions()) {
             if (one.name().equals(region)) {
-                return planHere(Interpolation.copyFor(job, one), view, scorers);
+                return planHere(Interpolation.copyFor(job, one), basis);
             }
         }
         return DryRun.refused("region " + region + " is not among those of the job, "
                 + String.join(", ", multiregion.regionNames()) + ": ask one of them");
     }
 
-    private static DryRun planHere(Job job, StateView view, List<Scorer> scorers) {
+    private static DryRun planHere(Job job, Basis basis) {
+        StateView view = basis.view();
         JobVersion stored = view.job(job.key());
         String refusal = SubmissionRules.refusal(job, stored == null ? null : stored.spec());
         refusal = refusal.isEmpty() ? SubmissionPreview.refusal(view, job) : refusal;
@@ -89,7 +106,13 @@ final class DryRunPlanner {
             return new DryRun("", view.index(), row.version(), List.of());
         }
         try {
-            Explanation explanation = new Planner(WHOLE, scorers).explain(evaluation(row, view.index() + 1), view, row);
+            Explanation explanation = new Planner(WHOLE, basis.scorers())
+                    .explain(
+                            evaluation(row, view.index() + 1),
+                            view,
+                            row,
+                            basis.claims(),
+                            QueueReport.positionOf(job, view));
             return new DryRunPlanner(view, explanation).of(row);
         } catch (RuntimeException e) {
             return DryRun.refused("the job cannot be planned: " + e); // A scorer of the embedder threw.
@@ -129,7 +152,9 @@ final class DryRunPlanner {
                             .toList(),
                     remedy(name, verdicts)));
         }
-        return new DryRun("", view.index(), row.version(), groups);
+        boolean waits = !explanation.attempt().waiting().equals(Waiting.NONE);
+        return new DryRun(
+                "", view.index(), row.version(), groups, waits ? QueueReport.placeOf(row.spec(), view) : null);
     }
 
     private SortedMap<Change, Integer> changes(String group) {

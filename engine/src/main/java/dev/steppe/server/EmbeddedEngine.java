@@ -13,10 +13,14 @@ import dev.steppe.api.StateChange;
 import dev.steppe.api.Subscription;
 import dev.steppe.base.Required;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
+import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.leader.PendingRegistrations;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -30,6 +34,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
@@ -180,7 +185,7 @@ final class EmbeddedEngine implements Engine {
     public CompletableFuture<DryRun> explain(Job job) {
         Required.value("job", job);
         Function<StateView, DryRun> planning = view -> server.isRunning()
-                ? DryRunPlanner.plan(job, view, ServerWiring.scorers())
+                ? DryRunPlanner.plan(job, new DryRunPlanner.Basis(view, server.queueView(), ServerWiring.scorers()))
                 : DryRun.refused(leader.endReason());
         CompletableFuture<StateView> view = leader.current();
         // Never on an agent, which would do nothing else meanwhile.
@@ -304,6 +309,41 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> configure(SchedulerConfig config) {
         return propose(new Command.SetSchedulerConfig(Required.value("config", config)));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> setReservation(ReservationConfig config) {
+        return setQueue(QueueSettings.OF_REGION.put("", Required.value("config", config), Command.ANY_INDEX));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> setReservation(String nodePool, @Nullable ReservationConfig config) {
+        Required.value("nodePool", nodePool);
+        Write row = config == null
+                ? QueueSettings.OF_POOLS.delete(nodePool, Command.ANY_INDEX)
+                : QueueSettings.OF_POOLS.put(nodePool, config, Command.ANY_INDEX);
+        return leader.onceCurrent(view -> propose(new Command.WithKeyValues(
+                new Command.PutNodePool(view.pool(nodePool)), new Command.WriteKeyValues(List.of(row)))));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> setWeight(String namespace, int weight) {
+        Required.value("namespace", namespace);
+        return setQueue(
+                weight == 0
+                        ? QueueSettings.WEIGHTS.delete(namespace, Command.ANY_INDEX)
+                        : QueueSettings.WEIGHTS.put(namespace, QueueSettings.checkedWeight(weight), Command.ANY_INDEX));
+    }
+
+    private CompletableFuture<EngineAnswer> setQueue(Write row) {
+        return leader.onceCurrent(view -> view.follows(ApplyRule.QUEUE_HAS_SETTINGS)
+                ? propose(new Command.WriteKeyValues(List.of(row)))
+                : refused(RefusalCode.LEVEL_TOO_LOW, "reserve nodes or weigh namespaces"));
+    }
+
+    @Override
+    public QueueStatus queue() {
+        return server.queue();
     }
 
     @Override

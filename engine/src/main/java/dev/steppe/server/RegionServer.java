@@ -14,6 +14,9 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.queue.QueueReport;
+import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.CallbackFault;
@@ -164,7 +167,20 @@ public final class RegionServer implements AutoCloseable {
      * each group.
      */
     public DryRun explain(Job job) {
-        return DryRunPlanner.planIn(region, Required.value("job", job), view(), ServerWiring.scorers());
+        return DryRunPlanner.planIn(
+                region,
+                Required.value("job", job),
+                new DryRunPlanner.Basis(view(), queueView(), ServerWiring.scorers()));
+    }
+
+    /** The jobs that wait for capacity in the newest state, read on the calling thread. Any thread. */
+    public QueueStatus queue() {
+        return QueueReport.of(view(), queueView());
+    }
+
+    @Nullable
+    QueueView queueView() {
+        return parts.leader().queueView();
     }
 
     /** How many planners this server runs while it leads. */

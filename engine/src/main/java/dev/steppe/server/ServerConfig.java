@@ -1,6 +1,7 @@
 package dev.steppe.server;
 
 import dev.steppe.applier.ApplierConfig;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.raft.api.RaftConfig;
@@ -9,6 +10,7 @@ import dev.steppe.runtime.ThreadLayout;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of one server of one region.
@@ -87,6 +89,7 @@ public record ServerConfig(
      * @param closing when a node on which plans keep failing becomes ineligible
      * @param retention how long ended rows are kept
      * @param history how many allocations can still be looked up after their removal; equal on all servers of a region
+     * @param reservation stored as the region's setting if it has none; null = the default of a new region
      */
     public record Work(
             ThreadLayout layout,
@@ -95,7 +98,20 @@ public record ServerConfig(
             long heartbeatMs,
             ApplierConfig.Closing closing,
             Retention retention,
-            HistoryLimits history) {
+            HistoryLimits history,
+            @Nullable ReservationConfig reservation) {
+        /** Without a setting for reservations. */
+        public Work(
+                ThreadLayout layout,
+                IdleChoice idle,
+                int planners,
+                long heartbeatMs,
+                ApplierConfig.Closing closing,
+                Retention retention,
+                HistoryLimits history) {
+            this(layout, idle, planners, heartbeatMs, closing, retention, history, null);
+        }
+
         /** With no automatic closing of nodes, the default retention and no history. */
         public Work(ThreadLayout layout, IdleChoice idle, int planners, long heartbeatMs) {
             this(
@@ -110,7 +126,12 @@ public record ServerConfig(
 
         /** A copy with another retention and history. */
         public Work with(Retention newRetention, HistoryLimits newHistory) {
-            return new Work(layout, idle, planners, heartbeatMs, closing, newRetention, newHistory);
+            return new Work(layout, idle, planners, heartbeatMs, closing, newRetention, newHistory, reservation);
+        }
+
+        /** A copy with another setting for reservations. */
+        public Work with(@Nullable ReservationConfig newReservation) {
+            return new Work(layout, idle, planners, heartbeatMs, closing, retention, history, newReservation);
         }
 
         /** Refuses numbers out of range. */

@@ -26,6 +26,7 @@ import dev.steppe.leader.RequestHandler;
 import dev.steppe.leader.RequestValidator;
 import dev.steppe.leader.ViewSink;
 import dev.steppe.leader.WatcherAgent;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.planner.Planner;
@@ -270,6 +271,10 @@ final class ServerWiring {
 
     private void connectToWorld(LeaderAgent leader, Proposals proposals) {
         leader.connect(world.variables());
+        ReservationConfig reservation = config.work().reservation();
+        if (reservation != null) {
+            leader.presetReservation(reservation);
+        }
         if (world.declaresNamespaces()) {
             leader.declareNamespaces();
         }

@@ -28,6 +28,7 @@ abstract class CommandGroup implements Runnable {
                 JobPlanCommand.class,
                 JobValidateCommand.class,
                 JobStatusCommand.class,
+                QueueCommand.class,
                 JobStopCommand.class,
                 JobRevertCommand.class,
                 JobScaleCommand.class,

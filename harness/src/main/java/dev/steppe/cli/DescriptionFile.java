@@ -7,6 +7,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.hcl.HclDocument;
 import dev.steppe.hcl.HclProblem;
 import dev.steppe.hcl.HclSection;
+import dev.steppe.keyvalue.QueueSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +27,7 @@ final class DescriptionFile {
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             json.put("Name", root.text("name", "")).put("Description", root.text("description", ""));
             json.put("Quota", root.text("quota", ""));
+            json.put("Weight", root.whole("weight", 0, QueueSettings.WEIGHT_MAX, 0));
             root.textMap("meta").forEach(json.putObject("Meta")::put);
             HclSection capabilities = root.section("capabilities");
             ObjectNode allowed = json.putObject("Capabilities");
@@ -53,6 +55,13 @@ final class DescriptionFile {
             HclSection pool = pools.get(0);
             json.put("Name", String.join(" ", pool.labels())).put("Description", pool.text("description", ""));
             pool.textMap("meta").forEach(json.putObject("Meta")::put);
+            json.putNull("Reservation");
+            if (pool.has("reservation")) {
+                HclSection reservation = pool.section("reservation");
+                json.putObject("Reservation")
+                        .put("After", reservation.text("after", "never"))
+                        .put("ByPriority", reservation.flag("by_priority", true));
+            }
             if (pool.has("scheduler_config")) {
                 HclSection scheduler = pool.section("scheduler_config");
                 ObjectNode own = json.putObject("SchedulerConfiguration");

@@ -7,6 +7,7 @@ import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -42,16 +43,35 @@ final class JobStatusCommand extends RemoteCommand {
         return job.path("Status").asText() + (job.path("Stop").asBoolean() ? " (stopped)" : "");
     }
 
+    private void printQueue(JsonNode queue, ReportText text) {
+        text.line("");
+        text.line(QueueCommand.place(queue)
+                + (queue.hasNonNull("Since") ? ", since " + queue.path("Since").asText() : ""));
+        int count = queue.path("Allocations").asInt();
+        text.line(count
+                + (count == 1 ? " allocation waits for " : " allocations wait for ")
+                + QueueCommand.joined(queue.path("WaitsFor"), UnaryOperator.identity()));
+        if (!queue.path("ReservedNodes").isEmpty()) {
+            text.line("reserved nodes: " + QueueCommand.joined(queue.path("ReservedNodes"), this::id)
+                    + (queue.hasNonNull("ExpectedStart")
+                            ? "; expected to start by "
+                                    + queue.path("ExpectedStart").asText()
+                            : ""));
+        }
+    }
+
     private void show(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode row = new RowLookup(agent).job(job);
         String path = "/v1/job/" + AgentClient.encoded(job);
         JsonNode allocations = agent.read(path + "/allocations");
         JsonNode deployment = agent.read(path + "/deployment");
+        JsonNode queue = agent.find(path + "/queue");
         print(
                 root -> {
                     root.set("job", row);
                     root.set("deployment", deployment);
                     root.set("allocations", allocations);
+                    root.set("queue", queue);
                 },
                 text -> {
                     text.line("job " + job + ", version " + row.path("Version").asText() + ": " + status(row));
@@ -59,6 +79,9 @@ final class JobStatusCommand extends RemoteCommand {
                             + row.path("Priority").asText()
                             + ", namespace " + row.path("Namespace").asText() + ", region "
                             + row.path("Region").asText());
+                    if (queue != null && queue.isObject()) {
+                        printQueue(queue, text);
+                    }
                     if (deployment.isObject()) {
                         text.line("");
                         text.line("deployment " + id(deployment.path("ID").asText()) + " of version "

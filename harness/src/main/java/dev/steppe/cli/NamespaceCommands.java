@@ -66,6 +66,9 @@ final class NamespaceCommands {
                 JsonNode allowed = row.path("Capabilities");
                 rule(text, "task drivers", allowed.path("EnabledTaskDrivers"), allowed.path("DisabledTaskDrivers"));
                 rule(text, "network modes", allowed.path("EnabledNetworkModes"), allowed.path("DisabledNetworkModes"));
+                if (row.has("Weight")) {
+                    text.line("weight: " + row.path("Weight").asText());
+                }
                 row.path("Meta")
                         .properties()
                         .forEach(one ->
@@ -118,6 +121,12 @@ final class NamespaceCommands {
                 description = "What the namespace is for.")
         private @Nullable String description;
 
+        @Option(
+                names = {"--weight", "-weight"},
+                paramLabel = "NUMBER",
+                description = "Its share of a full fleet, relative to other namespaces; 0 for none.")
+        private @Nullable Integer weight;
+
         Apply() {}
 
         @Override
@@ -126,6 +135,9 @@ final class NamespaceCommands {
             ObjectNode wanted = isFile ? DescriptionFile.namespace(input) : changed(agent.find(pathOf(input)));
             if (description != null) {
                 wanted.put("Description", description);
+            }
+            if (weight != null) {
+                wanted.put("Weight", weight);
             }
             agent.put("/v1/namespace", wanted);
             String name = wanted.path("Name").asText();

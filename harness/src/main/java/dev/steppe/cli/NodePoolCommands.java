@@ -71,6 +71,12 @@ final class NodePoolCommands {
                         + (oversubscription.isBoolean()
                                 ? oversubscription.booleanValue() ? "on" : "off"
                                 : "that of the region"));
+                JsonNode reservation = row.path("Reservation");
+                text.line("reserve nodes: "
+                        + (reservation.isObject()
+                                ? "after " + reservation.path("After").asText() + ", by priority "
+                                        + (reservation.path("ByPriority").asBoolean() ? "on" : "off")
+                                : "as the region does"));
                 row.path("Meta")
                         .properties()
                         .forEach(one ->

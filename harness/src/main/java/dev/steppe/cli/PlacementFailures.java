@@ -1,6 +1,8 @@
 package dev.steppe.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.json.FailureWriter;
+import dev.steppe.planner.Claims;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,6 +29,9 @@ final class PlacementFailures {
     }
 
     private static void add(List<String> reasons, JsonNode counts, String prefix) {
-        counts.properties().forEach(one -> reasons.add(one.getValue().asInt() + " " + prefix + one.getKey()));
+        counts.properties().stream()
+                .filter(one -> !one.getKey().startsWith(FailureWriter.PLACE_IN_QUEUE))
+                .forEach(one -> reasons.add(
+                        one.getValue().asInt() + " " + (Claims.isReason(one.getKey()) ? "" : prefix) + one.getKey()));
     }
 }

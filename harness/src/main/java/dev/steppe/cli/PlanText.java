@@ -29,6 +29,9 @@ final class PlanText {
                     + (counts.isEmpty() ? "no allocations" : String.join(", ", counts)));
         });
         PlacementFailures.print(plan.path("FailedTGAllocs"), text);
+        if (plan.has("Queue")) {
+            text.line("the job would wait as " + QueueCommand.place(plan.path("Queue")));
+        }
     }
 
     private static String words(String change) {

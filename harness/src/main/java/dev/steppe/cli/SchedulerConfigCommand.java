@@ -30,6 +30,9 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
             text.line("memory oversubscription    " + onOff(config, "MemoryOversubscriptionEnabled"));
             text.line("reject job registration    " + onOff(config, "RejectJobRegistration"));
             text.line("pause planning             " + onOff(config, "PauseEvalBroker"));
+            JsonNode reservation = config.path("Reservation");
+            text.line("reserve nodes after        " + reservation.path("After").asText("never"));
+            text.line("reserve nodes by priority  " + onOff(reservation, "ByPriority"));
         });
     }
 
@@ -107,6 +110,19 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
                 description = "Whether nothing is planned.")
         private @Nullable Boolean pausesPlanning;
 
+        @Option(
+                names = {"--reserve-after", "-reserve-after"},
+                paramLabel = "DURATION|never",
+                description = "How long a job waits before it holds the nodes that it needs.")
+        private @Nullable String reserveAfter;
+
+        @Option(
+                names = {"--reserve-by-priority", "-reserve-by-priority"},
+                arity = "1",
+                paramLabel = "true|false",
+                description = "Whether a waiting job holds nodes against jobs of lower priority at once.")
+        private @Nullable Boolean reservesByPriority;
+
         Change() {}
 
         @Override
@@ -123,6 +139,12 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
             set(config, "MemoryOversubscriptionEnabled", oversubscribesMemory);
             set(config, "RejectJobRegistration", rejectsJobs);
             set(config, "PauseEvalBroker", pausesPlanning);
+            if (reserveAfter != null) {
+                config.withObject("/Reservation").put("After", reserveAfter);
+            }
+            if (reservesByPriority != null) {
+                config.withObject("/Reservation").put("ByPriority", reservesByPriority);
+            }
             JsonNode written =
                     agent.put(PATH + "?cas=" + config.path("ModifyIndex").asLong(), config);
             if (!written.path("Updated").asBoolean()) {

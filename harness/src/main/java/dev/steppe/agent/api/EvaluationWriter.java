@@ -7,6 +7,8 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.queue.QueueReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +45,29 @@ public final class EvaluationWriter {
         }
         node.put("EscapedComputedClass", row.blockage().escaped());
         return node;
+    }
+
+    /**
+     * The evaluation with the place of its job in the queue, if it is blocked; that reads the whole queue. Of a
+     * failure, Nomad's {@code job status} prints only the reasons, so the jobs ahead are named among these.
+     */
+    public ObjectNode withPlace(Evaluation row) {
+        ObjectNode node = evaluation(row);
+        QueueStatus.WaitingJob job = row.status() == Evaluation.Status.BLOCKED
+                ? QueueReport.of(rows.view(), null).of(row.job()).orElse(null)
+                : null;
+        if (job == null) {
+            return node;
+        }
+        for (GroupFailure failure : row.failures()) {
+            if (job.place().number() > 1 && failure.nodesExhausted() > 0) {
+                node.withObjectProperty("FailedTGAllocs")
+                        .withObjectProperty(failure.group())
+                        .withObjectProperty("DimensionExhausted")
+                        .put(FailureWriter.PLACE_IN_QUEUE + job.place(), failure.nodesExhausted());
+            }
+        }
+        return node.put("StatusDescription", job.summary());
     }
 
     /** Adds why a group was not placed; {@code job} is null if the version that was planned is not kept. */

@@ -11,6 +11,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.timetable.Timetable;
 import java.time.Instant;
 import java.util.Map;
@@ -55,17 +56,26 @@ public final class PlanWriter {
         ObjectNode failures = RegionRows.object();
         for (GroupPlan group : run.groups()) {
             desired(updates.putObject(group.group()), group.changes());
-            group.placements().forEach(place -> place.preempted().forEach(id -> preempted(preempted, id)));
+            group.placements().forEach(placement -> placement.preempted().forEach(id -> preempted(preempted, id)));
             if (group.failure() != null) {
                 EvaluationWriter.failure(failures, group.failure(), job);
             }
             labels(diff, group);
         }
         node.set("FailedTGAllocs", failures.isEmpty() ? null : failures);
+        QueueStatus.Place place = run.queuePlace();
+        if (place != null) {
+            place(node.putObject("Queue"), place);
+        }
         node.put("NextPeriodicLaunch", nextLaunch(job, nowMs));
         node.put("Warnings", "");
         node.put("Index", rows.view().index());
         return node;
+    }
+
+    /** Adds a place in the queue. */
+    public static void place(ObjectNode node, QueueStatus.Place place) {
+        node.put("NodePool", place.nodePool()).put("Place", place.number()).put("QueueLength", place.jobCount());
     }
 
     private void preempted(ArrayNode list, AllocationId id) {

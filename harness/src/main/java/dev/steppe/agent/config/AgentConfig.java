@@ -2,6 +2,7 @@ package dev.steppe.agent.config;
 
 import dev.steppe.api.WatcherConfig;
 import dev.steppe.client.ClientSettings;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.transport.tls.TlsConfig;
@@ -64,7 +65,8 @@ public record AgentConfig(
             @Nullable Path variablesKeyFile,
             boolean isJoining,
             int plannerCount,
-            WatcherConfig watcher) {
+            WatcherConfig watcher,
+            @Nullable ReservationConfig reservation) {
         /** Takes ordered copies. */
         public Server {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));

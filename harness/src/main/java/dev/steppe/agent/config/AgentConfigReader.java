@@ -11,6 +11,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.hcl.HclDocument;
 import dev.steppe.ip.InterfaceAddress;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.tls.TlsConfig;
 import java.io.IOException;
@@ -313,6 +314,7 @@ public final class AgentConfigReader {
         int plannerCount = section.whole("num_schedulers", 1, PLANNERS_MAX, ServerDefaults.planners());
         WatcherConfig watcher =
                 new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
+        ReservationConfig reservation = ReservationSection.read(section.section("reservation"));
         if (!isEnabled) {
             return null;
         }
@@ -328,14 +330,7 @@ public final class AgentConfigReader {
                                     ? "one that joins names those of the region and itself"
                                     : "a region begins with 1, 3, 5 or 7"));
         }
-        if (expected > 0 && expected != members.size()) {
-            section.problem(
-                    "bootstrap_expect",
-                    "is " + expected
-                            + (hasMembers
-                                    ? ", and server.members has " + members.size()
-                                    : ", but " + NAME_THE_SERVERS));
-        }
+        checkExpected(section, expected, members.size(), hasMembers);
         Listening listening = new Listening(bound("rpc", rpcPort), bound("serf", serfPort));
         boolean isDirect = own.host().equals(listening.log().host());
         if (isDirect && (rpcPort != own.port() || serfPort != rpcPort + 1)) {
@@ -351,7 +346,17 @@ public final class AgentConfigReader {
                 keyFile.isEmpty() ? null : Path.of(keyFile),
                 isJoining,
                 plannerCount,
-                watcher);
+                watcher,
+                reservation);
+    }
+
+    private static void checkExpected(ConfigSection section, int expected, int memberCount, boolean hasMembers) {
+        if (expected > 0 && expected != memberCount) {
+            section.problem(
+                    "bootstrap_expect",
+                    "is " + expected
+                            + (hasMembers ? ", and server.members has " + memberCount : ", but " + NAME_THE_SERVERS));
+        }
     }
 
     private SortedMap<Integer, HostAddress> members(ConfigSection section) {

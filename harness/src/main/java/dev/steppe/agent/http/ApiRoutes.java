@@ -44,6 +44,7 @@ final class ApiRoutes {
         routes.addAll(DeploymentRoutes.routes());
         routes.addAll(new RolloutRoutes(wallClock).routes());
         routes.addAll(EvaluationRoutes.routes());
+        routes.addAll(QueueRoutes.routes());
         routes.addAll(AllocationRoutes.routes());
         routes.addAll(new TaskRoutes(files).routes());
         routes.addAll(new FileRoutes(files).routes());

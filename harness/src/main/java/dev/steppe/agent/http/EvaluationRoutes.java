@@ -149,7 +149,7 @@ final class EvaluationRoutes {
         }
         return Found.ofJob(row.job(), row.modifyIndex(), () -> {
             EvaluationWriter writer = new EvaluationWriter(state.rows());
-            ObjectNode node = writer.evaluation(row);
+            ObjectNode node = writer.withPlace(row);
             if (call.query().flag("related")) {
                 ArrayNode related = node.putArray("RelatedEvals");
                 EvaluationLinks links = new EvaluationLinks(state.view(), row.job());

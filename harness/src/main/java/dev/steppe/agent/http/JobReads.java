@@ -253,7 +253,7 @@ final class JobReads {
     private static Found evaluations(Call call, RegionState state) {
         EvaluationWriter writer = new EvaluationWriter(state.rows());
         List<Evaluation> rows = state.view().evaluationsOfJob(call.job());
-        return rows(call, state, Table.EVALUATIONS, rows, Evaluation::modifyIndex, writer::evaluation);
+        return rows(call, state, Table.EVALUATIONS, rows, Evaluation::modifyIndex, writer::withPlace);
     }
 
     private static Found deployments(Call call, RegionState state) {

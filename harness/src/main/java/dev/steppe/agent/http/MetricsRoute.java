@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.tls.CertificateWatch;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftGauges;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
@@ -21,6 +23,16 @@ import java.util.function.LongSupplier;
 
 /** Numbers about a region: those of its server's log, and how many rows are in each status. */
 final class MetricsRoute {
+    private static final List<String> QUEUE_GAUGES = List.of(
+            "jobs",
+            "allocations",
+            "cpu_mhz",
+            "cores",
+            "memory_mb",
+            "devices",
+            "reserved_nodes",
+            "longest_wait_seconds");
+
     private final LongSupplier wallClock;
 
     private final CertificateWatch certificates;
@@ -56,7 +68,7 @@ final class MetricsRoute {
                 : Answers.json(Answers.OK, json(gauges), call.query(), Map.of());
     }
 
-    private static List<Gauge> gauges(Region region) {
+    private List<Gauge> gauges(Region region) {
         List<Gauge> gauges = new ArrayList<>();
         RaftGauges.read(region.access().status(), (name, followerId, value) -> {
             SortedMap<String, String> labels = labels(region);
@@ -71,7 +83,39 @@ final class MetricsRoute {
             labels.put("status", status);
             gauges.add(new Gauge("steppe_" + name, labels, count));
         }));
+        addQueue(region, gauges);
         return gauges;
+    }
+
+    /** The sums of each node pool in which jobs wait. */
+    private void addQueue(Region region, List<Gauge> gauges) {
+        QueueStatus queue = region.access().queue();
+        Map<String, Map<String, Double>> byPool = new TreeMap<>();
+        byPool.put(Job.DEFAULT_POOL, new TreeMap<>());
+        for (QueueStatus.WaitingJob job : queue.jobs()) {
+            Map<String, Double> sums = byPool.computeIfAbsent(job.place().nodePool(), unused -> new TreeMap<>());
+            sums.merge("jobs", 1.0, Double::sum);
+            sums.merge("reserved_nodes", (double) job.reserved().nodeIds().size(), Double::sum);
+            long waitMs = job.sinceMs() == 0 ? 0 : Math.max(0, wallClock.getAsLong() - job.sinceMs());
+            sums.merge("longest_wait_seconds", waitMs / 1_000.0, Math::max);
+        }
+        for (QueueStatus.Demand demand : queue.demand()) {
+            Map<String, Double> sums = byPool.computeIfAbsent(demand.nodePool(), unused -> new TreeMap<>());
+            double count = (double) demand.allocationCount();
+            sums.merge("allocations", count, Double::sum);
+            sums.merge("cpu_mhz", count * demand.shape().resources().cpuMhz(), Double::sum);
+            sums.merge("cores", count * demand.shape().coreCount(), Double::sum);
+            sums.merge("memory_mb", count * demand.shape().resources().memoryMb(), Double::sum);
+            demand.shape()
+                    .deviceThousandths()
+                    .values()
+                    .forEach(thousandths -> sums.merge("devices", count * thousandths / 1_000, Double::sum));
+        }
+        byPool.forEach((pool, sums) -> QUEUE_GAUGES.forEach(name -> {
+            SortedMap<String, String> labels = labels(region);
+            labels.put("node_pool", pool);
+            gauges.add(new Gauge("steppe_queue_" + name, labels, sums.getOrDefault(name, 0.0)));
+        }));
     }
 
     private static SortedMap<String, String> labels(Region region) {

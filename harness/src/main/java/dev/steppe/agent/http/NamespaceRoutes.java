@@ -9,6 +9,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.Namespaces;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Namespace;
+import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +25,7 @@ final class NamespaceRoutes {
             Field.text("Name"),
             Field.text("Description"),
             Field.text("Quota"),
+            Field.number(QueueSettingsJson.WEIGHT),
             Field.object("Meta"),
             Field.object("Capabilities", CAPABILITIES.stream().map(Field::list).toArray(Field[]::new)),
             Field.any("NodePoolConfiguration"),
@@ -81,6 +83,10 @@ final class NamespaceRoutes {
         write(namespace.networkModes(), "NetworkModes", capabilities);
         node.put("Quota", "").set("Capabilities", capabilities.isEmpty() ? null : capabilities);
         node.set("Meta", Description.objectOf(namespace.meta()));
+        KeyValueTable.Row<String, Integer> weight = QueueSettings.WEIGHTS.get(view, name);
+        if (weight != null) {
+            node.put(QueueSettingsJson.WEIGHT, weight.value());
+        }
         node.put("CreateIndex", row == null ? 1 : row.createIndex());
         return node.put("ModifyIndex", row == null ? 1 : row.modifyIndex());
     }
@@ -110,8 +116,10 @@ final class NamespaceRoutes {
                 allowList(capabilities, "TaskDrivers"),
                 allowList(capabilities, "NetworkModes"),
                 wanted.textMap("Meta"));
+        List<Write> weight = QueueSettingsJson.ofNamespace(
+                name, wanted.json(), call.region().access().view());
         return call.region()
-                .write(Namespace.TABLE.put(name, namespace, Command.ANY_INDEX))
+                .attempt(QueueSettingsJson.together(Namespace.TABLE.put(name, namespace, Command.ANY_INDEX), weight))
                 .thenApply(attempt -> new Written(attempt.index(), null));
     }
 
@@ -122,6 +130,10 @@ final class NamespaceRoutes {
     private static CompletionStage<Written> delete(Call call) {
         Write deletion = Namespace.TABLE.delete(call.path("name"), Command.ANY_INDEX);
         call.region().checkUndeclared(view -> Namespaces.check(view, deletion));
-        return call.region().write(deletion).thenApply(attempt -> new Written(attempt.index(), null));
+        List<Write> weight = QueueSettingsJson.removal(
+                QueueSettings.WEIGHTS, call.path("name"), call.region().access().view());
+        return call.region()
+                .attempt(QueueSettingsJson.together(deletion, weight))
+                .thenApply(attempt -> new Written(attempt.index(), null));
     }
 }

@@ -6,9 +6,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RegionState.Table;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.NodePoolDetails;
+import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.NodePool;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.refusal.Refusal;
@@ -37,6 +40,7 @@ final class NodePoolRoutes {
                     "SchedulerConfiguration",
                     Field.text("SchedulerAlgorithm"),
                     Field.flag("MemoryOversubscriptionEnabled")),
+            QueueSettingsJson.RESERVATION_FIELD,
             Field.warned("NodeIdentityTTL", "nodes are identified by their certificates"),
             Field.computed("CreateIndex"),
             Field.computed("ModifyIndex"),
@@ -103,6 +107,10 @@ final class NodePoolRoutes {
                     .put("SchedulerAlgorithm", algorithm == null ? "" : words(algorithm))
                     .put("MemoryOversubscriptionEnabled", oversubscription);
         }
+        KeyValueTable.Row<String, ReservationConfig> reservation = QueueSettings.OF_POOLS.get(view, pool.name());
+        if (reservation != null) {
+            node.set(QueueSettingsJson.RESERVATION, QueueSettingsJson.write(reservation.value()));
+        }
         node.put("CreateIndex", row == null ? 1 : row.createIndex());
         return node.put("ModifyIndex", row == null ? 1 : row.modifyIndex());
     }
@@ -127,9 +135,20 @@ final class NodePoolRoutes {
                 algorithm(new Description(scheduler).text("SchedulerAlgorithm")),
                 oversubscription.isBoolean() ? (Boolean) oversubscription.booleanValue() : null);
         NodePoolDetails details = new NodePoolDetails(wanted.textMap("Meta"));
-        return call.region()
-                .propose(new Command.PutNodePool(pool), NodePoolDetails.TABLE.put(name, details, Command.ANY_INDEX))
-                .thenApply(done -> new Written(done.index(), null));
+        return propose(
+                call.region(),
+                new Command.PutNodePool(pool),
+                NodePoolDetails.TABLE.put(name, details, Command.ANY_INDEX),
+                QueueSettingsJson.ofPool(
+                        name, wanted.json(), call.region().access().view()));
+    }
+
+    private static CompletionStage<Written> propose(
+            Region region, Command.Combinable command, Write details, List<Write> reservation) {
+        CompletionStage<Region.Done> done = reservation.isEmpty()
+                ? region.propose(command, details)
+                : region.propose(new Command.WithKeyValues(command, QueueSettingsJson.together(details, reservation)));
+        return done.thenApply(committed -> new Written(committed.index(), null));
     }
 
     private static @Nullable Algorithm algorithm(String text) {
@@ -142,8 +161,11 @@ final class NodePoolRoutes {
 
     private static CompletionStage<Written> delete(Call call) {
         String name = call.path("pool");
-        return call.region()
-                .propose(new Command.DropNodePool(name), NodePoolDetails.TABLE.delete(name, Command.ANY_INDEX))
-                .thenApply(done -> new Written(done.index(), null));
+        return propose(
+                call.region(),
+                new Command.DropNodePool(name),
+                NodePoolDetails.TABLE.delete(name, Command.ANY_INDEX),
+                QueueSettingsJson.removal(
+                        QueueSettings.OF_POOLS, name, call.region().access().view()));
     }
 }

@@ -13,6 +13,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.ChangeMembers;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.gateway.GatewayMessage.Members;
+import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
@@ -118,6 +119,7 @@ final class OperatorRoutes {
                                 Field.flag("MemoryOversubscriptionEnabled"),
                                 Field.flag("RejectJobRegistration"),
                                 Field.flag("PauseEvalBroker"),
+                                QueueSettingsJson.RESERVATION_FIELD,
                                 Field.computed("CreateIndex"),
                                 Field.computed("ModifyIndex"))
                         .with("cas"),
@@ -263,6 +265,10 @@ final class OperatorRoutes {
                     own.put("MemoryOversubscriptionEnabled", config.memoryOversubscription());
                     own.put("RejectJobRegistration", config.rejectsJobs());
                     own.put("PauseEvalBroker", config.pausesPlanning());
+                    own.set(
+                            QueueSettingsJson.RESERVATION,
+                            QueueSettingsJson.write(
+                                    QueueSettings.of(state.view()).region()));
                     KeyValue row = Tables.SCHEDULER_CONFIGURED.stored(state.view(), "");
                     own.put("CreateIndex", row == null ? 1 : row.createIndex());
                     own.put("ModifyIndex", schedulerIndex(state));
@@ -288,6 +294,7 @@ final class OperatorRoutes {
                 body.path("RejectJobRegistration").asBoolean(),
                 body.path("PauseEvalBroker").asBoolean());
         Command.SetSchedulerConfig command = new Command.SetSchedulerConfig(config);
+        List<Write> reservation = QueueSettingsJson.ofRegion(body, state.view());
         if (!call.region().commitsTogether()) {
             return wanted == Command.ANY_INDEX || wanted == schedulerIndex(state)
                     ? call.region().propose(command).thenApply(done -> updated(true, done.index()))
@@ -295,7 +302,7 @@ final class OperatorRoutes {
         }
         Write row = Tables.SCHEDULER_CONFIGURED.put("", Opaque.NONE, wanted == 1 ? 0 : wanted);
         return call.region()
-                .attempt(new Command.WithKeyValues(command, new Command.WriteKeyValues(List.of(row))))
+                .attempt(new Command.WithKeyValues(command, QueueSettingsJson.together(row, reservation)))
                 .thenApply(attempt -> updated(attempt.isWritten(), schedulerIndex(attempt.state())));
     }
 

@@ -7,6 +7,8 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.queue.QueueReport;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateView;
 import java.util.Collections;
@@ -38,6 +40,11 @@ public interface RegionAccess {
 
     /** What the submission of the job would do here; plans on the calling thread. */
     DryRun explain(Job job);
+
+    /** The jobs that wait for capacity; reads all of them on the calling thread. */
+    default QueueStatus queue() {
+        return QueueReport.of(view(), null);
+    }
 
     /** Encrypts and decrypts the variables of the region. */
     VariableCipher variables();

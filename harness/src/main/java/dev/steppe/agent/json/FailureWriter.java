@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes why allocations of a group found no node, in Nomad's format. Empty members are included. */
 public final class FailureWriter {
+    /** Begins the reason that names the place of a job in the queue. */
+    public static final String PLACE_IN_QUEUE = "capacity, as ";
+
     private FailureWriter() {}
 
     /** Writes {@code failure} into {@code node}; {@code job} tells what its allocations ask for, null if unknown. */

@@ -8,6 +8,7 @@ import dev.steppe.api.DryRun;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.server.RegionServer;
 import dev.steppe.state.StateView;
@@ -87,6 +88,11 @@ public final class ServerAccess implements RegionAccess {
     @Override
     public DryRun explain(Job job) {
         return server.explain(job);
+    }
+
+    @Override
+    public QueueStatus queue() {
+        return server.queue();
     }
 
     @Override

@@ -113,7 +113,7 @@ final class ServerRole implements AutoCloseable {
                 raft,
                 directory.path(),
                 new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes, false),
-                ServerDefaults.work(own.plannerCount()),
+                ServerDefaults.work(own.plannerCount()).with(own.reservation()),
                 own.watcher().settings(),
                 own.watcher().name());
     }

@@ -1,0 +1,109 @@
+package dev.steppe.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.QueueStatus;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The queue through the embedding API. */
+final class EngineQueueTest {
+    @TempDir
+    private Path directory;
+
+    private Engine engine;
+
+    @BeforeEach
+    void open() throws OperatingFault {
+        engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED));
+        accept(engine.register(
+                Node.of("n", "dc1", Resources.cores(4).memoryGib(64).diskGib(100))));
+    }
+
+    @AfterEach
+    void close() {
+        engine.close();
+    }
+
+    @Test
+    void keepsANodeForAnImportantJobInANewRegion() {
+        run(job("first", 1), job("large", 4).withPriority(90), job("small", 1));
+        QueueStatus queue = engine.queue();
+        assertEquals(
+                List.of(
+                        "number 1 of 2 in the queue of node pool default, waiting for cpu",
+                        "number 2 of 2 in the queue of node pool default, waiting for its turn"),
+                queue.jobs().stream().map(QueueStatus.WaitingJob::summary).toList());
+        assertEquals(List.of("n"), queue.jobs().get(0).reserved().nodeIds());
+        DryRun later = await(engine.explain(job("later", 1).withPriority(60)));
+        assertEquals(new QueueStatus.Place("default", 2, 3), later.queuePlace());
+        assertEquals(List.of(), later.remedies(), "it asks for nothing that the node lacks");
+
+        accept(engine.setReservation(ReservationConfig.OFF));
+        workUntil(() -> !engine.view().allocations(JobKey.of("small")).isEmpty());
+    }
+
+    @Test
+    void listsTheNamespaceWithTheSmallerShareFirst() {
+        run(job("first", 4), job("old", 1), job("young", 1).named(new JobKey("other", "young"), "young"));
+        accept(engine.setWeight("other", 2));
+        assertEquals(
+                List.of("young", "old"),
+                engine.queue().jobs().stream()
+                        .map(waiting -> waiting.job().id())
+                        .toList());
+    }
+
+    @Test
+    void refusesASettingForABuiltInPool() {
+        accept(engine.setReservation("gpu", ReservationConfig.after(Duration.ofMinutes(10))));
+        assertInstanceOf(EngineAnswer.Refused.class, await(engine.setReservation("default", ReservationConfig.OFF)));
+    }
+
+    private static Job job(String id, int cores) {
+        return Job.batch(
+                id,
+                TaskGroup.of("g", 1, Task.of("t", "exec", Resources.cores(cores).memoryGib(1))));
+    }
+
+    private void run(Job... jobs) {
+        for (Job job : jobs) {
+            accept(engine.submit(job));
+            await(engine.settled(job.key()));
+        }
+    }
+
+    private void accept(CompletableFuture<EngineAnswer> answer) {
+        assertInstanceOf(EngineAnswer.Accepted.class, await(answer));
+    }
+
+    private <T> T await(CompletableFuture<T> answer) {
+        workUntil(answer::isDone);
+        return answer.join();
+    }
+
+    private void workUntil(BooleanSupplier isDone) {
+        long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (!isDone.getAsBoolean()) {
+            assertTrue(System.nanoTime() < deadlineNs, "the engine did not get there");
+            engine.doWork();
+        }
+    }
+}

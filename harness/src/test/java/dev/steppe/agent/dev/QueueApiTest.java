@@ -1,0 +1,121 @@
+package dev.steppe.agent.dev;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.server.ServerWorld;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the API shows of the queue and sets about it, on an agent with one simulated node. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class QueueApiTest {
+    private static final String CONFIG = "/v1/operator/scheduler/configuration";
+
+    @TempDir
+    private static Path directory;
+
+    private static DevAgent agent;
+    private static ApiClient client;
+
+    @BeforeAll
+    static void start() throws Exception {
+        agent = DevAgent.start(new DevOptions(List.of("global"), false, 1, 0, directory), ServerWorld.real());
+        client = new ApiClient(agent.addresses().get("global"));
+    }
+
+    @AfterAll
+    static void stop() {
+        agent.close();
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    private static String job(String id, int count, long memoryMb) {
+        return json("""
+                {'Job': {'ID': '%s', 'TaskGroups': [{'Name': 'g', 'Count': %d, 'Tasks': [{'Name': 't',
+                 'Driver': 'docker', 'Config': {'image': 'a'}, 'Resources': {'CPU': 100, 'MemoryMB': %d}}]}]}}
+                """.formatted(id, count, memoryMb));
+    }
+
+    @Test
+    void showsThePlaceOfEachWaitingJobAndWhatAllOfThemNeed() throws Exception {
+        String nodeId = client.await("/v1/nodes", nodes -> nodes.size() == 1)
+                .at("/0/ID")
+                .asText();
+        long memoryMb = client.read("/v1/node/" + nodeId)
+                        .at("/NodeResources/Memory/MemoryMB")
+                        .asLong()
+                * 2
+                / 3;
+        client.write(CONFIG, json("{'Reservation': {'After': '0s'}}"));
+        client.write("/v1/jobs", job("running", 1, memoryMb));
+        client.await("/v1/job/running/allocations", rows -> rows.size() == 1);
+        client.write("/v1/jobs", job("first", 2, memoryMb));
+        client.await(
+                "/v1/queue",
+                queue -> queue.at("/Jobs/0/ReservedNodes/0").asText().equals(nodeId));
+
+        JsonNode plan = client.write("/v1/job/small/plan", job("small", 1, 64));
+        assertEquals(
+                json("{'NodePool':'default','Place':2,'QueueLength':2}"),
+                plan.path("Queue").toString());
+        assertEquals(
+                json("{'reserved for a job ahead in the queue':1}"),
+                plan.at("/FailedTGAllocs/g/DimensionExhausted").toString());
+
+        client.write("/v1/jobs", job("second", 1, memoryMb));
+        JsonNode queue = client.await("/v1/queue", found -> found.path("Jobs").size() == 2);
+        assertEquals(List.of("first", "second"), queue.path("Jobs").findValuesAsText("JobID"));
+        assertEquals(1, queue.path("Demand").size());
+        assertEquals(3, queue.at("/Demand/0/Allocations").asInt());
+        assertEquals(memoryMb, queue.at("/Demand/0/MemoryMB").asLong());
+        assertEquals(queue.at("/Jobs/1"), client.read("/v1/job/second/queue"));
+        assertEquals("null", client.get("/v1/job/running/queue").text().strip());
+        assertTrue(client.read("/v1/job/second/evaluations")
+                .findValuesAsText("StatusDescription")
+                .contains("number 2 of 2 in the queue of node pool default, waiting for memory"));
+        String metrics = client.get("/v1/metrics?format=prometheus").text();
+        assertTrue(
+                metrics.contains(json("steppe_queue_allocations{node_pool='default',region='global'} 3.0")), metrics);
+    }
+
+    @Test
+    void keepsSettingsThatARequestDoesNotName() throws Exception {
+        client.write("/v1/namespace", json("{'Name': 'team', 'Weight': 3}"));
+        client.write("/v1/namespace", json("{'Name': 'team', 'Description': 'as nomad sends it'}"));
+        assertEquals(3, client.read("/v1/namespace/team").path("Weight").asInt());
+        client.done("DELETE", "/v1/namespace/team", "");
+        client.write("/v1/namespace", json("{'Name': 'team'}"));
+        assertFalse(client.read("/v1/namespace/team").has("Weight"));
+
+        client.write("/v1/node/pools", json("{'Name': 'gpu', 'Reservation': {'After': '90m', 'ByPriority': true}}"));
+        client.write("/v1/node/pools", json("{'Name': 'gpu'}"));
+        assertEquals(
+                json("{'After':'1h30m','ByPriority':true}"),
+                client.read("/v1/node/pool/gpu").path("Reservation").toString());
+        client.write("/v1/node/pools", json("{'Name': 'gpu', 'Reservation': null}"));
+        assertFalse(client.read("/v1/node/pool/gpu").has("Reservation"));
+    }
+
+    @Test
+    void refusesSettingsOutOfRange() throws Exception {
+        assertEquals(
+                400,
+                client.send("PUT", CONFIG, json("{'Reservation': {'After': 'soon'}}"))
+                        .status());
+        assertEquals(
+                400,
+                client.send("PUT", "/v1/namespace", json("{'Name': 'a', 'Weight': -1}"))
+                        .status());
+    }
+}
