@@ -22,6 +22,7 @@ final class ArchitectureTest {
                     fenzo    | IO |
                     fixture  | IO |
                     history  | IO |
+                    load     | IO |
                     log      | IO | baseline
                     raft     | IO |
                     peer     | IO | fixture raft

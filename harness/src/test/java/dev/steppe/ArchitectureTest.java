@@ -52,7 +52,7 @@ final class ArchitectureTest {
                     workload         | IO |
                     doctor           | IO |
                     gate             | IO | hcl
-                    load             | IO | cluster doctor text workload
+                    load             | IO | agent.http agent.json agent.process agent.variable cluster doctor text workload
                     load.report      | IO |
                     place            | IO | agent.json
                     replay           | IO | text

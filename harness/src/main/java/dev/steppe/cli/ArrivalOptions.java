@@ -151,12 +151,27 @@ final class ArrivalOptions {
         }
     }
 
+    /** Refuses options that the profile has no use for. */
+    void check(LoadProfile profile) {
+        boolean isGiven = Stream.of(rate, closed, burst, trace, ramp, seconds).anyMatch(option -> option != null);
+        if (isGiven && (profile.hasRounds() || profile == LoadProfile.SINGLE)) {
+            throw refusal("--profile " + profile.text() + " runs one operation at a time: leave out --rate, --closed,"
+                    + " --burst, --arrivals, --ramp and --seconds");
+        }
+        if (profile == LoadProfile.DISPATCH && trace != null) {
+            throw refusal("the children of --profile dispatch all have one size: leave out --arrivals");
+        }
+    }
+
     private ParameterException refusal(String sentence) {
         return new ParameterException(command.commandLine(), sentence);
     }
 
     /** The pace of {@code profile}. */
     Pace pace(LoadProfile profile) throws OperatingFault, IOException {
+        if (profile == LoadProfile.SINGLE) {
+            return new Pace.Closed(1);
+        }
         if (closed != null) {
             return new Pace.Closed(closed);
         }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,20 +62,46 @@ final class LoadCommand implements Callable<Integer> {
     @Mixin
     private SeedOption seed = new SeedOption(null);
 
-    @Option(names = "--profile", paramLabel = "NAME", description = "Defaults for the size of the load.")
+    @Option(names = "--profile", paramLabel = "NAME", description = "What is measured, and defaults for its size.")
     private LoadProfile profile = LoadProfile.C1M;
 
     @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes; default: that of the profile.")
     @Range(to = 100_000)
     private @Nullable Integer nodes;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "Number of batch jobs; default: that of the profile.")
+    @Option(
+            names = "--jobs",
+            paramLabel = "N",
+            description = {
+                "Number of jobs that are submitted or end, or of health reports;",
+                "default: that of the profile."
+            })
     @Range(to = LoadOptions.JOBS_MAX)
     private @Nullable Integer jobs;
 
     @Option(names = "--count", paramLabel = "N", description = "Allocations of each job; default: that of the profile.")
     @Range(to = 50_000)
     private @Nullable Integer count;
+
+    @Option(
+            names = "--waiting",
+            paramLabel = "N",
+            description = "Jobs that wait in the profile backlog; default: 1000.")
+    @Range(from = 0, to = LoadOptions.JOBS_MAX)
+    private @Nullable Integer waitingCount;
+
+    @Option(
+            names = "--deployments",
+            paramLabel = "N",
+            description = "Open deployments in the profile services; default: 1000.")
+    @Range(to = 100_000)
+    private @Nullable Integer deploymentCount;
+
+    @Option(
+            names = "--via",
+            paramLabel = "WORD",
+            description = "Whether jobs are submitted in the servers' protocol or to the HTTP API.")
+    private LoadOptions.Via via = LoadOptions.Via.PROTOCOL;
 
     @Option(names = "--durability", paramLabel = "WORD", description = "Whether the servers force their logs to disk.")
     private Durability durability = Durability.FORCED;
@@ -97,7 +124,7 @@ final class LoadCommand implements Callable<Integer> {
             paramLabel = "N",
             description = {
                 "Jobs to place in a separate region first, so that the measured code is compiled.",
-                "Default: a fifth of the jobs, at most 200; 0 for none."
+                "Default: a fifth of the jobs, at most 200; all in backlog and services; 0 for none."
             })
     @Range(from = 0)
     private @Nullable Integer warmUpJobs;
@@ -142,6 +169,8 @@ final class LoadCommand implements Callable<Integer> {
             return compare();
         }
         arrivals.check(jobs != null);
+        arrivals.check(profile);
+        checkProfile();
         try (DataDirectory data = durability == Durability.FORCED ? directory.open() : directory.openUnforced()) {
             LoadOptions options = options(data.path());
             files.open();
@@ -150,6 +179,38 @@ final class LoadCommand implements Callable<Integer> {
             output.print(() -> new LoadDocument(report).text(), out -> new LoadScreen(out).print(report));
             return exitCode(report.outcome());
         }
+    }
+
+    /** Refuses options that the profile has no use for. */
+    private void checkProfile() {
+        if (waitingCount != null && profile != LoadProfile.BACKLOG) {
+            throw usage("--waiting is the length of a queue: add --profile backlog");
+        }
+        if (deploymentCount != null && profile != LoadProfile.SERVICES) {
+            throw usage("--deployments counts rolling updates: add --profile services");
+        }
+        if (profile == LoadProfile.BACKLOG && count != null && count != 1) {
+            throw usage("the jobs of --profile backlog have one allocation: leave out --count");
+        }
+        if (profile.hasRounds() && (clients || prefillPct > 0)) {
+            throw usage("--profile " + profile.text()
+                    + " fills the fleet and reports by itself: leave out --clients and --prefill");
+        }
+    }
+
+    private int standingCount() {
+        Integer given = profile == LoadProfile.BACKLOG ? waitingCount : deploymentCount;
+        return profile.hasRounds() ? Objects.requireNonNullElse(given, LoadOptions.STANDING_COUNT) : 0;
+    }
+
+    /** Jobs of the first warm-up, unless an option names them. */
+    private int defaultWarmUp(int jobCount, int eachCount) {
+        if (profile.hasRounds()) {
+            return jobCount; // Preparing a long queue warms the code, too, which would flatter it in a comparison.
+        }
+        return warmSeconds == null
+                ? Math.min(WARM_UP_JOBS_MAX, jobCount / 5)
+                : Math.min(jobCount, Math.max(WARM_UP_JOBS_MAX, WARM_UP_PLACEMENTS / eachCount));
     }
 
     private int compare() throws OperatingFault, IOException {
@@ -187,9 +248,6 @@ final class LoadCommand implements Callable<Integer> {
         int eachCount = count == null ? size.count() : count;
         Pace pace = arrivals.pace(size);
         int jobCount = jobs == null ? arrivals.jobs(size, pace, eachCount) : jobs;
-        int usualWarmUp = warmSeconds == null
-                ? Math.min(WARM_UP_JOBS_MAX, jobCount / 5)
-                : Math.min(jobCount, Math.max(WARM_UP_JOBS_MAX, WARM_UP_PLACEMENTS / eachCount));
         if (warmUpJobs != null && warmUpJobs > jobCount) {
             throw usage("--warm-up must be 0 to " + jobCount + " jobs, not " + warmUpJobs);
         }
@@ -198,19 +256,21 @@ final class LoadCommand implements Callable<Integer> {
         }
         try {
             return new LoadOptions(
-                    size.text(),
+                    (profile == LoadProfile.DISPATCH ? profile : size).text(),
                     nodes == null ? size.nodes() : nodes,
                     jobCount,
                     eachCount,
                     pace,
                     new LoadOptions.Servers(servers.count(), planners.count(), layout),
                     prefillPct,
-                    warmUpJobs == null ? usualWarmUp : warmUpJobs,
+                    warmUpJobs == null ? defaultWarmUp(jobCount, eachCount) : warmUpJobs,
                     clients
                             ? LoadOptions.Clients.RUNNING
                             : heartbeats ? LoadOptions.Clients.HEARTBEATS : LoadOptions.Clients.NONE,
                     path,
-                    seed.choose());
+                    seed.choose(),
+                    standingCount(),
+                    via);
         } catch (IllegalArgumentException refusal) {
             throw usage(String.valueOf(refusal.getMessage()));
         }

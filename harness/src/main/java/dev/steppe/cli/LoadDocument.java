@@ -3,7 +3,10 @@ package dev.steppe.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.load.LoadOptions;
+import dev.steppe.load.LoadProfile;
 import dev.steppe.load.LoadReport;
+import dev.steppe.load.Operations;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
@@ -39,12 +42,37 @@ final class LoadDocument {
         root.put("layout", report.options().servers().layout().name().toLowerCase(Locale.ROOT));
         root.put("prefillPct", report.options().prefillPct());
         root.put("warmUpJobs", report.options().warmUpJobs());
+        root.put("via", report.options().via().name().toLowerCase(Locale.ROOT));
+        operations(root);
         outcome(root, report.outcome());
         use(root);
         LoadPhases.add(root, report);
         ObjectNode environment = root.putObject("environment");
         report.environment().forEach(environment::put);
         return root;
+    }
+
+    private void operations(ObjectNode root) {
+        LoadOptions options = report.options();
+        if (options.kind().hasRounds()) {
+            root.put(options.kind() == LoadProfile.BACKLOG ? "waiting" : "deployments", options.standingCount());
+        }
+        Operations all = report.operations();
+        if (all == null) {
+            root.putNull("operation");
+            return;
+        }
+        ObjectNode node = root.putObject("operation");
+        node.put("name", all.name());
+        node.put("count", all.count());
+        node.put("elapsedUs", rounded(all.each(all.elapsedNs()) / 1_000));
+        node.put("logEntries", Math.round(all.each(all.logEntries()) * 10_000) / 10_000.0);
+        node.put("leaderCpuUs", rounded(all.each(all.leader().cpuNs()) / 1_000));
+        node.put("leaderBytes", Math.round(all.each(all.leader().allocatedBytes())));
+        if (options.via() == LoadOptions.Via.HTTP && !options.kind().hasRounds()) {
+            node.put("apiCpuUs", rounded(all.each(all.api().cpuNs()) / 1_000));
+            node.put("apiBytes", Math.round(all.each(all.api().allocatedBytes())));
+        }
     }
 
     private void outcome(ObjectNode root, LoadReport.Outcome outcome) {

@@ -1,6 +1,8 @@
 package dev.steppe.cli;
 
+import dev.steppe.load.LoadOptions;
 import dev.steppe.load.LoadReport;
+import dev.steppe.load.Operations;
 import dev.steppe.load.Phase;
 import dev.steppe.load.Ramp;
 import java.io.PrintWriter;
@@ -48,6 +50,9 @@ final class LoadScreen {
         print(
                 "broadcast p99.9 %.0f us, election time-out %d ms, %d elections; state %016x",
                 health.broadcastP999Us(), health.electionTimeoutMs(), health.elections(), outcome.stateHash());
+        if (report.operations() != null) {
+            operations(report.operations(), report.options());
+        }
         phases(report.course());
         print(
                 "%n%-10s %9s %12s %12s %12s %12s %12s",
@@ -68,6 +73,32 @@ final class LoadScreen {
             ramp(report.ramp());
         }
         outcome.violations().stream().limit(20).forEach(one -> print("violated: %s", one));
+    }
+
+    private void operations(Operations all, LoadOptions options) {
+        String setting = switch (options.kind()) {
+            case BACKLOG -> String.format(Locale.ROOT, " while %,d wait", options.standingCount());
+            case SERVICES -> String.format(Locale.ROOT, " while %,d deployments are open", options.standingCount());
+            case C1M, C2M, STEADY, SINGLE, DISPATCH -> options.via() == LoadOptions.Via.HTTP ? " through HTTP" : "";
+        };
+        print(
+                "each %s%s, mean of %,d: %.2f log entries; leader %s%s",
+                all.name(),
+                setting,
+                all.count(),
+                all.each(all.logEntries()),
+                usage(all, all.leader()),
+                options.via() == LoadOptions.Via.HTTP && !options.kind().hasRounds()
+                        ? "; API " + usage(all, all.api())
+                        : "");
+    }
+
+    private static String usage(Operations all, Operations.Usage usage) {
+        return String.format(
+                Locale.ROOT,
+                "%,.1f us CPU, %,.0f bytes",
+                all.each(usage.cpuNs()) / 1_000,
+                all.each(usage.allocatedBytes()));
     }
 
     private void phases(LoadReport.Course course) {

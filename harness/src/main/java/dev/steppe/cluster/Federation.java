@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,7 @@ public final class Federation implements AutoCloseable {
     private final Map<String, List<RegionServer>> servers = new TreeMap<>();
     private final Map<String, List<ServerConfig>> configs = new TreeMap<>();
     private final BiConsumer<String, StateView> views;
+    private final Map<String, List<Consumer<StateView>>> followers = new ConcurrentHashMap<>();
     private final @Nullable RegionFaults faults;
     private long nextClientId = 1;
 
@@ -140,7 +143,22 @@ public final class Federation implements AutoCloseable {
         TcpLoops raft = raftLoops.computeIfAbsent(region + "-" + server.raft().memberId() + "-raft", this::newLoops);
         ServerWorld.Network network =
                 ServerWorld.Network.plaintextOnLoopback(raft, forwardLoops).withExclusiveRaftLoop();
-        return RegionServer.open(server, own.with(network, view -> views.accept(region, view)));
+        List<Consumer<StateView>> listeners = followers(region, server.raft().memberId());
+        return RegionServer.open(server, own.with(network, view -> {
+            views.accept(region, view);
+            for (int i = 0; i < listeners.size(); i++) {
+                listeners.get(i).accept(view);
+            }
+        }));
+    }
+
+    private List<Consumer<StateView>> followers(String region, int memberId) {
+        return followers.computeIfAbsent(region + "-" + memberId, unused -> new CopyOnWriteArrayList<>());
+    }
+
+    /** Passes the views of one server to {@code listener} from now on. Any thread. */
+    public void follow(String region, int memberId, Consumer<StateView> listener) {
+        followers(region, memberId).add(listener);
     }
 
     /** Reopens a closed server of {@code region} with its directory and addresses. Owner thread only. */

@@ -26,7 +26,7 @@ final class CpuMeter {
     private static final List<String> COLLECTORS =
             List.of("GC ", "G1 ", "VM Thread", "ZWorker", "ZDriver", "Shenandoah");
     /** Servers are called {@code load-1} and so on, after their region. */
-    private static final String SERVER = "steppe-" + LoadRun.REGION + "-";
+    private static final String SERVER = "steppe-" + LoadRegion.NAME + "-";
 
     /** Only Linux shows the threads of the JVM itself. */
     private final boolean isNativeKnown = Files.isReadable(TASKS.resolveSibling("schedstat"));
@@ -42,6 +42,8 @@ final class CpuMeter {
         FOLLOWERS,
         /** The event loop for requests, which all servers of this process share. */
         NETWORK,
+        /** The HTTP API, if jobs are submitted there. */
+        API,
         /** The simulated clients, their event loop, and whoever submits the jobs. */
         CLIENTS,
         COMPILER,
@@ -86,8 +88,11 @@ final class CpuMeter {
     }
 
     static Role roleOf(String thread, int leaderId) {
-        if (thread.startsWith(ProcessMeter.CLIENTS)) {
+        if (ProcessMeter.isClient(thread)) {
             return Role.CLIENTS;
+        }
+        if (thread.startsWith("steppe-api") || thread.startsWith("vert.x-")) {
+            return Role.API;
         }
         if (thread.startsWith(SERVER)) {
             String server = SERVER + leaderId;

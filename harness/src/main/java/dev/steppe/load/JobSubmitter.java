@@ -1,62 +1,60 @@
 package dev.steppe.load;
 
-import dev.steppe.cluster.GatewayClient;
-import dev.steppe.command.Command;
-import dev.steppe.gateway.GatewayMessage;
-import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.load.LoadOptions.Pace;
-import dev.steppe.model.job.Job;
 import dev.steppe.runtime.WakeableAgent;
 import dev.steppe.runtime.WakeupSignal;
-import dev.steppe.workload.BatchJobGenerator;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import org.agrona.concurrent.NanoClock;
 
-/**
- * Submits jobs at their intended times. Owned by the thread that also runs its {@link GatewayClient}; the counts are
- * thread-safe.
- */
+/** Submits jobs at their intended times. Owned by the thread that also runs the clients; the counts are thread-safe. */
 final class JobSubmitter implements WakeableAgent {
     /** Most unanswered submissions when jobs are submitted as fast as they are accepted. */
     private static final int UNANSWERED_MAX = 1_024;
 
-    private final GatewayClient client;
+    private final SubmissionChannel channel;
     private final StageRecorder recorder;
     private final NanoClock clock;
     private final WakeupSignal signal = new WakeupSignal();
+    private final AtomicLong acceptedCount = new AtomicLong();
+    private volatile long firstNs;
     private volatile Batch batch;
     private volatile String problem = "";
 
     /** Jobs of equal size. */
     private static final class Batch {
-        private final BatchJobGenerator generator;
+        private final IntFunction<Submission> jobs;
         private final int jobCount;
         private final int count;
         private final Pace pace;
-        private int submittedCount;
-        private volatile long startNs;
-        private final AtomicInteger answeredCount = new AtomicInteger();
-        private final AtomicLong acceptedCount = new AtomicLong();
+        /** Of the recorder, when the batch began. */
+        private final long placedJobCount;
 
-        private Batch(BatchJobGenerator generator, int jobCount, int count, Pace pace) {
-            this.generator = generator;
+        private int submittedCount;
+        private long startNs;
+        private final AtomicInteger answeredCount = new AtomicInteger();
+
+        private Batch(IntFunction<Submission> jobs, int jobCount, int count, Pace pace, long placedJobCount) {
+            this.jobs = jobs;
+            this.placedJobCount = placedJobCount;
             this.jobCount = jobCount;
             this.count = count;
             this.pace = pace;
         }
     }
 
-    JobSubmitter(GatewayClient client, StageRecorder recorder, NanoClock clock) {
-        this.client = client;
+    JobSubmitter(SubmissionChannel channel, StageRecorder recorder, NanoClock clock) {
+        this.channel = channel;
         this.recorder = recorder;
         this.clock = clock;
-        batch = new Batch(new BatchJobGenerator("none", 0), 0, 0, new Pace.AsAccepted());
+        batch = new Batch(List.<Submission>of()::get, 0, 0, new Pace.AsAccepted(), 0);
     }
 
     /** Starts submitting {@code jobCount} more jobs; all earlier ones must have been answered. Thread-safe. */
-    void begin(BatchJobGenerator generator, int jobCount, int count, Pace pace) {
-        batch = new Batch(generator, jobCount, count, pace);
+    void begin(IntFunction<Submission> jobs, int jobCount, int count, Pace pace) {
+        batch = new Batch(jobs, jobCount, count, pace, recorder.placedJobCount());
         signal.raise();
     }
 
@@ -67,19 +65,34 @@ final class JobSubmitter implements WakeableAgent {
     boolean isDone() {
         Batch now = batch;
         int answeredCount = now.answeredCount.get();
-        boolean isHeldBack = now.pace instanceof Pace.Closed closed
-                && answeredCount - recorder.placedJobCount() >= closed.jobCount();
+        boolean isHeldBack =
+                now.pace instanceof Pace.Closed closed && answeredCount - placedJobCount(now) >= closed.jobCount();
         return answeredCount == now.jobCount || isHeldBack;
+    }
+
+    private long placedJobCount(Batch now) {
+        return recorder.placedJobCount() - now.placedJobCount;
+    }
+
+    /** Answered submissions since {@link #begin}. Thread-safe. */
+    int answeredCount() {
+        return batch.answeredCount.get();
+    }
+
+    /** Resets {@link #acceptedCount} and {@link #startNs}; all submissions must have been answered. Thread-safe. */
+    void resetTotals() {
+        acceptedCount.set(0);
+        firstNs = 0;
     }
 
     /** Allocations of the jobs whose submissions were answered. Thread-safe. */
     long acceptedCount() {
-        return batch.acceptedCount.get();
+        return acceptedCount.get();
     }
 
     /** The intended time of the first submission; 0 before. Thread-safe. */
     long startNs() {
-        return batch.startNs;
+        return firstNs;
     }
 
     /** Why a job was rejected; empty if none was. Thread-safe. */
@@ -117,6 +130,9 @@ final class JobSubmitter implements WakeableAgent {
             long nowNs = clock.nanoTime();
             if (now.submittedCount == 0) {
                 now.startNs = nowNs;
+                if (firstNs == 0) {
+                    firstNs = nowNs;
+                }
             }
             long intendedNs = intendedNs(now, nowNs);
             if (intendedNs - nowNs > 0) {
@@ -138,7 +154,7 @@ final class JobSubmitter implements WakeableAgent {
                     + recorded.trace().arrivals().get(now.submittedCount).offsetNs();
         }
         boolean isHeldBack = now.pace instanceof Pace.Closed closed
-                ? now.submittedCount - recorder.placedJobCount() >= closed.jobCount()
+                ? now.submittedCount - placedJobCount(now) >= closed.jobCount()
                 : now.submittedCount - now.answeredCount.get() >= UNANSWERED_MAX;
         return isHeldBack ? nowNs + 1 : nowNs;
     }
@@ -147,27 +163,15 @@ final class JobSubmitter implements WakeableAgent {
         int count = now.pace instanceof Pace.Recorded recorded
                 ? recorded.trace().arrivals().get(now.submittedCount).count()
                 : now.count;
-        Job job = now.generator.next(count);
+        Submission submission = now.jobs.apply(count);
         now.submittedCount++;
-        recorder.submits(job.key(), count, intendedNs);
-        ask(now, job);
-    }
-
-    private void ask(Batch now, Job job) {
-        client.ask(
-                requestId -> new GatewayMessage.Submit(requestId, job, Command.ANY_INDEX, 0),
-                answer -> onAnswer(now, job, answer));
-    }
-
-    private void onAnswer(Batch now, Job job, Answer answer) {
-        if (answer instanceof GatewayMessage.Unknown || answer instanceof GatewayMessage.Busy) {
-            ask(now, job); // Submission is idempotent.
-            return;
-        }
-        if (!(answer instanceof GatewayMessage.Accepted)) {
-            problem = "job " + job.key().id() + " was not accepted: " + answer;
-        }
-        now.acceptedCount.addAndGet(job.groups().get(0).count());
-        now.answeredCount.incrementAndGet();
+        recorder.submits(submission.key(), submission.count(), intendedNs);
+        channel.send(submission, refusal -> {
+            if (!refusal.isEmpty()) {
+                problem = "job " + submission.key().id() + " was not accepted: " + refusal;
+            }
+            acceptedCount.addAndGet(submission.count());
+            now.answeredCount.incrementAndGet();
+        });
     }
 }

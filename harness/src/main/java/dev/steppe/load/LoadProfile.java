@@ -9,7 +9,15 @@ public enum LoadProfile {
     /** Two million allocations on 6,100 nodes, as fast as they are accepted. */
     C2M(6_100, 2_000, 1_000),
     /** Small jobs at a constant rate for a given time. */
-    STEADY(5_000, 0, 10);
+    STEADY(5_000, 0, 10),
+    /** Jobs of one allocation, each after the one before it is placed. */
+    SINGLE(5_000, 5_000, 1),
+    /** Children of one parameterized job, each with meta of its own, as fast as they are accepted. */
+    DISPATCH(5_000, 100_000, 1),
+    /** Jobs end one at a time on a full fleet with a queue. */
+    BACKLOG(1_000, 2_000, 1),
+    /** Allocations of services become healthy one at a time, while many deployments are open. */
+    SERVICES(1_000, 2_000, 10);
 
     /** Default placements per second of {@link #STEADY}. */
     public static final double STEADY_RATE = 1_000;
@@ -29,6 +37,21 @@ public enum LoadProfile {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /** What one of the profile's {@link Operations} is. */
+    public String operation() {
+        return switch (this) {
+            case C1M, C2M, STEADY, SINGLE -> "job";
+            case DISPATCH -> "dispatch";
+            case BACKLOG -> "job that ends";
+            case SERVICES -> "health report";
+        };
+    }
+
+    /** Whether its operations are reports of nodes, in rounds between which jobs are submitted. */
+    public boolean hasRounds() {
+        return this == BACKLOG || this == SERVICES;
+    }
+
     public int nodes() {
         return nodes;
     }
@@ -38,7 +61,9 @@ public enum LoadProfile {
         return count;
     }
 
-    /** The number of jobs; for {@link #STEADY}, enough for {@code perSecond} placements during {@code seconds}. */
+    /**
+     * The number of operations; for {@link #STEADY}, enough for {@code perSecond} placements during {@code seconds}.
+     */
     public int jobs(double perSecond, double seconds, int eachCount) {
         return this == STEADY ? (int) Math.ceil(perSecond * seconds / eachCount) : jobs;
     }

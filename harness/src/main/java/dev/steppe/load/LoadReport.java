@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param stages in the order in which a plan passes them
  * @param environment JVM and machine, by name
  * @param ramp the tests at other rates; null if there was none
+ * @param operations what they cost; null if that was not measured
  */
 public record LoadReport(
         LoadOptions options,
@@ -23,15 +24,31 @@ public record LoadReport(
         Health health,
         Course course,
         SortedMap<String, String> environment,
-        @Nullable Ramp ramp) {
+        @Nullable Ramp ramp,
+        @Nullable Operations operations) {
     /** Takes an ordered copy. */
     public LoadReport {
         stages = List.copyOf(stages);
     }
 
+    /** A report without operations. */
+    public LoadReport(
+            LoadOptions options,
+            String durability,
+            Outcome outcome,
+            List<Stage> stages,
+            LogUse log,
+            Health health,
+            Course course,
+            SortedMap<String, String> environment,
+            @Nullable Ramp ramp) {
+        this(options, durability, outcome, stages, log, health, course, environment, ramp, null);
+    }
+
     /** The same as the result of a ramp. */
     LoadReport with(Ramp newRamp) {
-        return new LoadReport(options, durability, outcome, stages, log, health, course, environment, newRamp);
+        return new LoadReport(
+                options, durability, outcome, stages, log, health, course, environment, newRamp, operations);
     }
 
     /** The total time of all jobs. */

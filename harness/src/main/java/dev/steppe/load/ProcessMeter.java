@@ -15,8 +15,6 @@ import javax.management.openmbean.CompositeData;
 /** Measures CPU time, heap usage and the longest garbage collection pause of this process since its creation. */
 final class ProcessMeter implements AutoCloseable {
     private static final double NS_PER_SECOND = 1e9;
-    /** The simulated clients, and their event loop. */
-    static final String CLIENTS = "steppe-client";
 
     private final AtomicLong maxPauseMs = new AtomicLong();
     private final AtomicLong newMaxPauseMs = new AtomicLong();
@@ -60,7 +58,12 @@ final class ProcessMeter implements AutoCloseable {
         return (cpuNs() - startCpuNs) / NS_PER_SECOND;
     }
 
-    /** CPU time of the threads whose names begin with {@link #CLIENTS}. */
+    /** Whether the thread works for the simulated clients, or for whoever submits the jobs. */
+    static boolean isClient(String thread) {
+        return thread.startsWith("steppe-client") || thread.startsWith("HttpClient-");
+    }
+
+    /** CPU time of the threads of {@linkplain #isClient clients}. */
     double clientCpuSeconds() {
         return (clientCpuNs() - startClientCpuNs) / NS_PER_SECOND;
     }
@@ -69,7 +72,7 @@ final class ProcessMeter implements AutoCloseable {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long sumNs = 0;
         for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
-            if (thread != null && thread.getThreadName().startsWith(CLIENTS)) {
+            if (thread != null && isClient(thread.getThreadName())) {
                 sumNs += Math.max(0, threads.getThreadCpuTime(thread.getThreadId()));
             }
         }

@@ -21,13 +21,18 @@ final class JobSubmitterTest {
     private final Transport transport =
             new MemoryNetwork(1 << 20, 1 << 20).join(new PeerIdentity(1, "load", PeerRole.CLIENT, 1, 1));
     private final JobSubmitter submitter = new JobSubmitter(
-            GatewayClient.of("owner", List.of("server:1"), transport, clock, 1_000),
+            new ProtocolChannel(GatewayClient.of("owner", List.of("server:1"), transport, clock, 1_000)),
             new StageRecorder(1, clock),
             clock);
+    private final BatchJobGenerator jobs = new BatchJobGenerator("job", 1);
+
+    private Submission next(int count) {
+        return new Submission.OfJob(jobs.next(count));
+    }
 
     @Test
     void isDueAtTheIntendedTimeOfItsNextJob() {
-        submitter.begin(new BatchJobGenerator("job", 1), 3, 10, new Pace.Open(1_000, 1));
+        submitter.begin(this::next, 3, 10, new Pace.Open(1_000, 1));
         assertEquals(1, submitter.doWork());
         clock.advanceNs(4 * MS);
         assertEquals(0, submitter.doWork());
@@ -42,7 +47,7 @@ final class JobSubmitterTest {
 
     @Test
     void isNotDueWhileItWaitsForAnswers() {
-        submitter.begin(new BatchJobGenerator("job", 1), 3, 10, new Pace.Closed(2));
+        submitter.begin(this::next, 3, 10, new Pace.Closed(2));
         assertEquals(2, submitter.doWork());
         assertEquals(Long.MAX_VALUE, submitter.untilDueNs());
     }

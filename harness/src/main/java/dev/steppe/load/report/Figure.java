@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /**
  * A number that each part of a run has.
@@ -23,7 +24,7 @@ record Figure(String name, String member, ToDoubleFunction<Part> value, DoubleFu
 
     /** Throughput, latency and processor time of {@code parts}. */
     static List<Figure> of(List<Part> parts) {
-        List<Figure> figures = new ArrayList<>();
+        List<Figure> figures = operations(parts);
         figures.add(new Figure(
                 "placements per second",
                 "placementsPerSecond",
@@ -54,6 +55,28 @@ record Figure(String name, String member, ToDoubleFunction<Part> value, DoubleFu
                     Quantity::time));
         }
         return figures;
+    }
+
+    /** What one operation of the profile costs; only whole runs have these figures. */
+    private static List<Figure> operations(List<Part> parts) {
+        String each = parts.stream()
+                .map(part -> part.node().path("operation").path("name").asText())
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .collect(Collectors.joining(" or ", " per ", ""));
+        List<Figure> figures = new ArrayList<>(List.of(
+                operation("log entries" + each, "logEntries", Quantity::number),
+                operation("leader's processor time" + each, "leaderCpuUs", Quantity::time),
+                operation("leader's allocated bytes" + each, "leaderBytes", Quantity::number),
+                operation("API's processor time" + each, "apiCpuUs", Quantity::time),
+                operation("API's allocated bytes" + each, "apiBytes", Quantity::number)));
+        figures.removeIf(figure -> parts.stream().mapToDouble(figure.value()).allMatch(Double::isNaN));
+        return figures;
+    }
+
+    private static Figure operation(String name, String member, DoubleFunction<String> format) {
+        return new Figure(
+                name, "operation." + member, part -> Run.number(part.node().path("operation"), member), format);
     }
 
     /** The mean time in each stage of {@code parts}. */

@@ -93,6 +93,23 @@ public final class Report {
         return runs.stream().map(Report::summary).toList();
     }
 
+    /** What one operation cost; empty for a run that does not tell. */
+    private static String operation(JsonNode document) {
+        JsonNode operation = document.path("operation");
+        if (!operation.isObject()) {
+            return "";
+        }
+        String setting = document.path("via").asText().equals("http") ? " through HTTP" : "";
+        if (document.has("waiting")) {
+            setting = " while " + Quantity.number(Run.number(document, "waiting")) + " wait";
+        } else if (document.has("deployments")) {
+            setting = " while " + Quantity.number(Run.number(document, "deployments")) + " deployments are open";
+        }
+        return " Each " + operation.path("name").asText() + setting + " costs "
+                + Quantity.number(Run.number(operation, "logEntries")) + " log entries and "
+                + Quantity.time(Run.number(operation, "leaderCpuUs")) + " of the leader's processor time.";
+    }
+
     private static String summary(Run run) {
         JsonNode document = run.document();
         JsonNode total = run.stage("whole", "total");
@@ -104,7 +121,7 @@ public final class Report {
                 + Quantity.time(Run.number(total, "p99Us")) + "; "
                 + document.path("replicas").asText()
                 + (document.path("replicas").asInt() == 1 ? " server, " : " servers, ")
-                + document.path("durability").asText() + " log.";
+                + document.path("durability").asText() + " log." + operation(document);
         JsonNode ramp = document.path("ramp");
         if (!ramp.isObject()) {
             return name + result;

@@ -14,6 +14,9 @@ import java.util.function.ToDoubleFunction;
 final class ReportTables {
     private static final List<String> OPTIONS = List.of(
             "profile",
+            "via",
+            "waiting",
+            "deployments",
             "arrivals",
             "submitted",
             "durability",
@@ -209,8 +212,11 @@ final class ReportTables {
         TreeSet<String> names = new TreeSet<>();
         runs.forEach(run -> run.document().path("environment").fieldNames().forEachRemaining(names::add));
         List<List<String>> rows = new ArrayList<>();
-        OPTIONS.forEach(option -> rows.add(facts(
-                option, runs.stream().map(run -> run.document().path(option)).toList())));
+        OPTIONS.stream()
+                .filter(option -> runs.stream().anyMatch(run -> run.document().has(option)))
+                .forEach(option -> rows.add(facts(
+                        option,
+                        runs.stream().map(run -> run.document().path(option)).toList())));
         names.forEach(name -> rows.add(facts(
                 name,
                 runs.stream()

@@ -1,0 +1,321 @@
+package dev.steppe.load;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.cluster.Federation;
+import dev.steppe.cluster.FederationConfig;
+import dev.steppe.cluster.GatewayClient;
+import dev.steppe.cluster.ServerDefaults;
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.load.LoadOptions.Pace;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.runtime.AgentHost;
+import dev.steppe.runtime.IdleChoice;
+import dev.steppe.runtime.ThreadLayout;
+import dev.steppe.server.RegionServer;
+import dev.steppe.server.ServerWorld;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.agrona.concurrent.Agent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The servers and clients of a load run. Owned by the calling thread, which also runs the servers while it waits, if
+ * they have no threads of their own.
+ */
+final class LoadRegion implements AutoCloseable {
+    static final String NAME = "load";
+
+    private static final long TIMEOUT_MS = 120_000;
+    /** Latencies are stamped by the servers, not at a poll; each poll takes a processor from the servers. */
+    private static final long POLL_MAX_NS = 10_000_000;
+    /** Short waits are polled more often, as the next operation begins only after them. */
+    private static final long POLL_MIN_NS = 100_000;
+    /** A poll comes after this fraction of the time that was waited so far. */
+    private static final int POLL_DIVISOR = 10;
+    /** The log is quiet once it has not grown for this long. */
+    private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Without a new plan for this long, it is worth reading whether an evaluation is pending. */
+    private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    private final LoadOptions options;
+    private final ServerWorld world;
+    private final StageRecorder recorder;
+    private final Runnable poll;
+    private final Federation federation;
+    private final DutyCycleMeter invoked = new DutyCycleMeter();
+    private final AtomicInteger unansweredCount = new AtomicInteger();
+    private volatile String refusal = "";
+    private @Nullable HttpChannel http;
+    private @Nullable Clients clients;
+
+    private record Clients(AgentHost host, SimulatedNodes machines, ProtocolChannel reports, JobSubmitter submitter) {}
+
+    /** Starts the servers; {@code poll} is called often while the calling thread waits. */
+    LoadRegion(LoadOptions options, ServerWorld world, StageRecorder recorder, Runnable poll) throws OperatingFault {
+        this.options = options;
+        this.world = world;
+        this.recorder = recorder;
+        this.poll = poll;
+        LoadOptions.Servers servers = options.servers();
+        long heartbeatMs = options.clients() == LoadOptions.Clients.NONE ? 0 : ServerDefaults.NODE_HEARTBEAT_MS;
+        FederationConfig config = FederationConfig.ofAgents(
+                List.of(NAME),
+                servers.replicas(),
+                options.directory(),
+                ServerDefaults.work(servers.planners(), servers.layout(), heartbeatMs));
+        federation = Federation.start(config, world.with(recorder), (region, view) -> {});
+    }
+
+    /** Starts the clients, and returns when {@code nodes} are registered. */
+    void connect(List<Node> nodes) throws OperatingFault {
+        if (options.via() == LoadOptions.Via.HTTP) {
+            http = HttpChannel.open(federation, leader(), world, options.directory());
+        }
+        GatewayClient nodeClient = federation.client(NAME, "machines", TIMEOUT_MS);
+        SimulatedNodes machines = options.clients() == LoadOptions.Clients.NONE
+                ? SimulatedNodes.silent(nodeClient, nodes)
+                : SimulatedNodes.live(nodeClient, nodes, world.clock());
+        GatewayClient owner = federation.client(NAME, "owner", TIMEOUT_MS);
+        JobSubmitter submitter =
+                new JobSubmitter(http == null ? new ProtocolChannel(owner) : http, recorder, world.clock());
+        List<Agent> agents = new ArrayList<>(machines.agents());
+        agents.add(owner);
+        agents.add(submitter);
+        AgentHost host =
+                AgentHost.start("clients", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), agents);
+        clients = new Clients(host, machines, new ProtocolChannel(nodeClient), submitter);
+        await(machines::areRegistered, "every machine to register");
+    }
+
+    private Clients clients() {
+        return Objects.requireNonNull(clients, "not connected");
+    }
+
+    SimulatedNodes machines() {
+        return clients().machines();
+    }
+
+    JobSubmitter submitter() {
+        return clients().submitter();
+    }
+
+    /** From now on the machines start what is placed on them; returns when they have caught up. */
+    void runAllocations() throws OperatingFault {
+        machines().runAllocations();
+        await(machines()::areUpToDate, "the machines to start what is placed on them");
+    }
+
+    RegionServer leader() throws OperatingFault {
+        await(() -> federation.leader(NAME).isPresent(), "a leader");
+        return federation.leader(NAME).orElseThrow();
+    }
+
+    /** The newest state of the server that committed last. */
+    StateView view() {
+        return federation.servers(NAME).get(recorder.leaderId() - 1).view();
+    }
+
+    List<RegionServer> servers() {
+        return federation.servers(NAME);
+    }
+
+    /** See {@link StageRecorder#placedCount}. */
+    long placedCount() {
+        return recorder.placedCount();
+    }
+
+    long nowNs() {
+        return world.clock().nanoTime();
+    }
+
+    /**
+     * Submits jobs of {@code count} allocations, and returns when they are placed or no evaluation is pending any more.
+     *
+     * @param jobs makes the next submission, with the given number of allocations
+     * @return how many were submitted: fewer than {@code jobCount} only if a closed loop found the fleet full
+     */
+    int place(IntFunction<Submission> jobs, int jobCount, int count, Pace pace) throws OperatingFault {
+        long wantedCount = placedCount()
+                + (pace instanceof Pace.Recorded recorded
+                        ? recorded.trace().allocationCount()
+                        : (long) jobCount * count);
+        JobSubmitter submitter = submitter();
+        submitter.begin(jobs, jobCount, count, pace);
+        IdleDetector idle = new IdleDetector();
+        await(() -> submitter.isDone() && (placedCount() >= wantedCount || idle.isIdle()), "the jobs to be placed");
+        return submitter.answeredCount();
+    }
+
+    /** Returns when {@code jobs} are accepted. */
+    void submit(List<Job> jobs) throws OperatingFault {
+        Iterator<Job> next = jobs.iterator();
+        submitter().begin(count -> new Submission.OfJob(next.next()), jobs.size(), 0, new Pace.AsAccepted());
+        await(submitter()::isDone, "the jobs to be accepted");
+    }
+
+    /** Returns when {@link #placedCount} has reached {@code wantedCount}, or no evaluation is pending any more. */
+    void awaitPlanned(long wantedCount) throws OperatingFault {
+        IdleDetector idle = new IdleDetector();
+        await(() -> placedCount() >= wantedCount || idle.isIdle(), "the jobs to be placed");
+    }
+
+    /** Reports a status of {@code rows} as their nodes would; returns when the servers have accepted it. */
+    void report(List<Allocation> rows, Allocation.ClientStatus status, Allocation.Health health) throws OperatingFault {
+        Map<String, List<Command.ReportAllocations.Report>> byNode = new TreeMap<>();
+        for (Allocation row : rows) {
+            byNode.computeIfAbsent(row.nodeId(), unused -> new ArrayList<>())
+                    .add(new Command.ReportAllocations.Report(row.id(), status, health));
+        }
+        unansweredCount.addAndGet(byNode.size());
+        Runnable sending =
+                () -> byNode.forEach((nodeId, reports) -> send(new Command.ReportAllocations(nodeId, reports)));
+        await(() -> clients().reports().client().post(sending), "the machines to take a report");
+        await(() -> unansweredCount.get() == 0, "the reports to be accepted");
+    }
+
+    private void send(Command.ReportAllocations report) {
+        clients().reports().send(requestId -> new GatewayMessage.Propose(requestId, report), reason -> {
+            if (!reason.isEmpty()) {
+                refusal = "a report of node " + report.nodeId() + " was not accepted: " + reason;
+            }
+            unansweredCount.decrementAndGet();
+        });
+    }
+
+    /** Returns when the log has stopped growing. */
+    void awaitQuietLog() throws OperatingFault {
+        IdleDetector idle = new IdleDetector();
+        await(() -> idle.quietNs() >= QUIET_NS, "the log to stop growing");
+    }
+
+    /** The newest state, once every server has applied it. */
+    StateView agreed() throws OperatingFault {
+        await(
+                () -> servers().stream()
+                                .mapToLong(server -> server.view().index())
+                                .distinct()
+                                .count()
+                        == 1,
+                "every server to apply the last entry");
+        return leader().view();
+    }
+
+    /** Detects that nothing has been placed or written for a while. */
+    private final class IdleDetector {
+        private long sinceNs = nowNs();
+        private long index = -1;
+        private long planCount = -1;
+        private long plannedNs = sinceNs;
+
+        private long quietNs() {
+            if (index != view().index()) {
+                index = view().index();
+                sinceNs = nowNs();
+            }
+            return nowNs() - sinceNs;
+        }
+
+        private boolean isIdle() {
+            if (planCount != recorder.planCount()) {
+                planCount = recorder.planCount();
+                plannedNs = nowNs();
+            }
+            if (nowNs() - plannedNs < IDLE_NS) {
+                return false;
+            }
+            plannedNs = nowNs();
+            AtomicInteger pendingCount = new AtomicInteger();
+            view().forEachOpenEvaluation(evaluation ->
+                    pendingCount.addAndGet(evaluation.status() == Evaluation.Status.PENDING ? 1 : 0));
+            return pendingCount.get() == 0 && federation.leader(NAME).isPresent();
+        }
+    }
+
+    /** Waits for a state of the leader in which {@code done} holds. */
+    void await(Predicate<StateView> done, String what) throws OperatingFault {
+        await(() -> done.test(view()), what);
+    }
+
+    /** Waits for {@code done}; fails if a request is refused, or no allocation is placed for too long. */
+    void await(BooleanSupplier done, String what) throws OperatingFault {
+        long startNs = nowNs();
+        long progressNs = startNs;
+        long placedCount = placedCount();
+        while (!done.getAsBoolean()) {
+            checkClients(what);
+            long nowNs = nowNs();
+            if (placedCount() != placedCount) {
+                placedCount = placedCount();
+                progressNs = nowNs;
+            }
+            if (nowNs - progressNs > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS)) {
+                throw new OperatingFault("waited " + TIMEOUT_MS / 1_000 + " s in vain for " + what + ", with "
+                        + placedCount + " allocations placed: run it with fewer --jobs, or on a quieter machine");
+            }
+            poll.run();
+            if (options.servers().layout() != ThreadLayout.INVOKED) {
+                LockSupport.parkNanos(Math.min(POLL_MAX_NS, Math.max(POLL_MIN_NS, (nowNs - startNs) / POLL_DIVISOR)));
+            } else if (runServers() == 0) {
+                Thread.onSpinWait();
+            }
+        }
+        checkClients(what);
+    }
+
+    private int runServers() {
+        int workCount = 0;
+        List<RegionServer> servers = servers();
+        for (int i = 0; i < servers.size(); i++) {
+            RegionServer server = servers.get(i);
+            workCount += i + 1 == recorder.leaderId() ? invoked.doWork(server) : server.doWork();
+        }
+        return workCount;
+    }
+
+    /** What the leader has used of the calling thread so far; nothing if it has threads of its own. */
+    Operations.Usage invokedUsage() {
+        return invoked.usage();
+    }
+
+    private void checkClients(String what) throws OperatingFault {
+        if (clients == null) {
+            return;
+        }
+        if (!clients.host().isRunning()) {
+            throw new OperatingFault("the clients stopped while the run waited for " + what);
+        }
+        String problem = clients.submitter().problem();
+        if (!problem.isEmpty()) {
+            throw new OperatingFault(problem + ": run it again with a lower --rate");
+        }
+        if (!refusal.isEmpty()) {
+            throw new OperatingFault(refusal);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (clients != null) {
+            clients.host().close();
+        }
+        if (http != null) {
+            http.close();
+        }
+        federation.close();
+    }
+}

@@ -1,0 +1,75 @@
+package dev.steppe.load;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.server.ServerWorld;
+
+/** A region in the state of a profile, whose rounds the caller runs one by one. Owned by one thread. */
+public final class LoadRounds implements AutoCloseable {
+    private final LoadOptions options;
+    private final Scenario scenario;
+    private final LoadRegion region;
+
+    private LoadRounds(LoadOptions options, Scenario scenario, LoadRegion region) {
+        this.options = options;
+        this.scenario = scenario;
+        this.region = region;
+    }
+
+    /** Starts the servers and prepares the region; {@link LoadOptions#jobs} is not used. */
+    public static LoadRounds open(LoadOptions options, ServerWorld world) throws OperatingFault {
+        return open(options, world, new StageRecorder(options.servers().replicas(), world.clock()), () -> {});
+    }
+
+    /** The same; {@code poll} is called often while the calling thread waits. */
+    static LoadRounds open(LoadOptions options, ServerWorld world, StageRecorder recorder, Runnable poll)
+            throws OperatingFault {
+        Scenario scenario = Scenario.of(options);
+        LoadRegion region = new LoadRegion(options, world, recorder, poll);
+        try {
+            region.connect(scenario.nodes());
+            scenario.prepare(region);
+            if (options.clients() == LoadOptions.Clients.RUNNING) {
+                region.runAllocations();
+            }
+            return new LoadRounds(options, scenario, region);
+        } catch (OperatingFault | RuntimeException fault) {
+            region.close();
+            throw fault;
+        }
+    }
+
+    LoadRegion region() {
+        return region;
+    }
+
+    /** Must precede each {@link #run}, with the same count. */
+    public void refill(int wantedCount) throws OperatingFault {
+        scenario.refill(region, wantedCount);
+    }
+
+    /**
+     * Runs one round, and returns what it cost: {@code wantedCount} jobs that are submitted, at most 100 that end, or
+     * the health reports of one service.
+     */
+    public Operations run(int wantedCount) throws OperatingFault {
+        int leaderId = region.leader().status().memberId();
+        UsageMeter api = new UsageMeter(CpuMeter.Role.API, leaderId);
+        UsageMeter leader = new UsageMeter(CpuMeter.Role.LEADER, leaderId);
+        Operations.Usage invoked = region.invokedUsage();
+        long startIndex = region.view().index();
+        long startNs = region.nowNs();
+        int count = scenario.runRound(region, wantedCount);
+        long elapsedNs = region.nowNs() - startNs;
+        long logEntries = region.view().index() - startIndex;
+        if (count == 0 || logEntries == 0) {
+            throw new OperatingFault("profile " + options.profile() + " measured nothing: the leader applied no entry");
+        }
+        Operations.Usage ofLeader = leader.usage().plus(region.invokedUsage().since(invoked));
+        return new Operations(options.kind().operation(), count, elapsedNs, logEntries, ofLeader, api.usage());
+    }
+
+    @Override
+    public void close() {
+        region.close();
+    }
+}

@@ -1,0 +1,97 @@
+package dev.steppe.load;
+
+import dev.steppe.agent.json.JobDocumentWriter;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** A request that creates one job, or a new version of it, in the forms of both ways to the servers. */
+sealed interface Submission {
+    /** The job that results. */
+    JobKey key();
+
+    /** Its allocations. */
+    int count();
+
+    /** The request in the servers' own protocol. Like the other form, it may be repeated. */
+    GatewayMessage.Ask ask(long requestId);
+
+    /** Path and query of the request to the HTTP API. */
+    String path();
+
+    /** Its body. */
+    byte[] body() throws OperatingFault;
+
+    /** A whole job. */
+    record OfJob(Job job) implements Submission {
+        @Override
+        public JobKey key() {
+            return job.key();
+        }
+
+        @Override
+        public int count() {
+            return job.lineage().isParent() ? 0 : job.totalCount();
+        }
+
+        @Override
+        public GatewayMessage.Ask ask(long requestId) {
+            return new GatewayMessage.Submit(requestId, job, Command.ANY_INDEX, 0);
+        }
+
+        @Override
+        public String path() {
+            return "/v1/jobs";
+        }
+
+        @Override
+        public byte[] body() throws OperatingFault {
+            String document = new String(JobDocumentWriter.write(job), StandardCharsets.UTF_8);
+            return ("{\"Job\":" + document + "}").getBytes(StandardCharsets.UTF_8);
+        }
+    }
+
+    /**
+     * A child of a parameterized job. Its {@code item} is the value of its meta key and its idempotency token, so that
+     * its name is known before the response, and its stages can be timed.
+     */
+    record OfChild(JobKey parent, int count, String item) implements Submission {
+        /** The meta key in which children differ. */
+        static final String META_KEY = "item";
+
+        @Override
+        public JobKey key() {
+            return command().child();
+        }
+
+        @Override
+        public GatewayMessage.Ask ask(long requestId) {
+            return new GatewayMessage.Propose(requestId, command());
+        }
+
+        /** Names the child as the HTTP API does for a token. */
+        private Command.DispatchNamed command() {
+            return new Command.DispatchNamed(
+                    new Command.DispatchJob(parent, new TreeMap<>(Map.of(META_KEY, item)), Opaque.NONE, 0),
+                    UUID.nameUUIDFromBytes(item.getBytes(StandardCharsets.UTF_8))
+                            .toString());
+        }
+
+        @Override
+        public String path() {
+            return "/v1/job/" + parent.id() + "/dispatch?idempotency_token=" + item;
+        }
+
+        @Override
+        public byte[] body() {
+            return ("{\"Meta\":{\"" + META_KEY + "\":\"" + item + "\"}}").getBytes(StandardCharsets.UTF_8);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package dev.steppe.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the profiles that measure one operation, too small to measure speed. */
+final class LoadProfilesTest {
+    @TempDir
+    private Path directory;
+
+    private record Run(int exitCode, String out, String err) {}
+
+    private Run load(String options) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        String common = "load --quiet --seed 7 --replicas 1 --warm-up 0 --report " + directory;
+        int exitCode = SteppeMain.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute((common + " " + options).split(" ", -1));
+        return new Run(exitCode, out.toString(), err.toString());
+    }
+
+    /** Runs a profile; its text and its page both name {@code operation}. */
+    private JsonNode measure(String options, String operation) throws IOException {
+        Run run = load(options);
+        assertEquals(0, run.exitCode(), run.err() + run.out());
+        assertTrue(run.out().contains("each " + operation), run.out());
+        assertTrue(Files.readString(directory.resolve("report.html")).contains("Each " + operation));
+        JsonNode document =
+                new ObjectMapper().readTree(directory.resolve("load.json").toFile());
+        assertTrue(document.at("/operation/leaderCpuUs").asDouble() > 0, document.toString());
+        assertTrue(document.at("/operation/leaderBytes").asLong() > 0, document.toString());
+        return document;
+    }
+
+    @Test
+    void endsJobsOnAFullFleetAtAFewEntriesEach() throws IOException {
+        JsonNode document =
+                measure("--profile backlog --nodes 5 --waiting 100 --jobs 10", "job that ends while 100 wait");
+        assertEquals(10, document.at("/operation/count").asInt());
+        assertEquals(10, document.get("placed").asInt());
+        double logEntries = document.at("/operation/logEntries").asDouble();
+        assertTrue(logEntries >= 2 && logEntries <= 3, "entries: " + logEntries);
+    }
+
+    @Test
+    void rollsWholeServicesWhileOthersStayOpen() throws IOException {
+        JsonNode document = measure(
+                "--profile services --nodes 5 --deployments 4 --count 3 --jobs 5 --layout invoked",
+                "health report while 4 deployments are open");
+        assertEquals(6, document.at("/operation/count").asInt());
+        assertEquals(12, document.get("placed").asInt());
+        assertFalse(document.get("operation").has("apiBytes"));
+    }
+
+    @Test
+    void submitsOneJobAtATimeThroughHttp() throws IOException {
+        JsonNode document = measure("--profile single --nodes 40 --jobs 8 --via http", "job through HTTP");
+        assertTrue(document.at("/operation/logEntries").asDouble() >= 2, "no two jobs share an entry");
+        assertTrue(document.at("/operation/apiBytes").asLong() > 0);
+    }
+
+    /** Stages are timed only for a job whose name was known before it was submitted. */
+    @ParameterizedTest
+    @CsvSource({"protocol, dispatch", "http, dispatch through HTTP"})
+    void timesEveryDispatchedChild(String via, String operation) throws IOException {
+        JsonNode document = measure("--profile dispatch --nodes 40 --jobs 20 --via " + via, operation);
+        assertEquals(20, document.get("placed").asInt());
+        assertEquals(20, document.at("/stages/9/count").asInt());
+    }
+
+    @Test
+    void failsIfTheServicesDoNotFit() {
+        Run run = load("--profile services --nodes 1 --deployments 1 --count 1000");
+        assertEquals(1, run.exitCode());
+        assertTrue(run.err().contains("run it with more --nodes"), run.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--waiting 5, add --profile backlog",
+        "--profile backlog --deployments 5, add --profile services",
+        "--profile backlog --count 2, leave out --count",
+        "--profile services --clients, leave out --clients",
+        "--profile single --rate 5, one operation at a time",
+        "--profile dispatch --arrivals none.csv, leave out --arrivals"
+    })
+    void refusesOptionsThatTheProfileWouldIgnore(String options, String advice) {
+        Run run = load(options);
+        assertEquals(64, run.exitCode());
+        assertTrue(run.err().contains(advice), run.err());
+    }
+}
