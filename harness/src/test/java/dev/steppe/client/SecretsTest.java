@@ -142,6 +142,17 @@ final class SecretsTest {
     }
 
     @Test
+    void mountsThatAnOperatorHasEmptiedAreRemoved() throws Exception {
+        TaskDirectories directories = new TaskDirectories(directory.resolve("allocation"));
+        directories.reserveSecrets("main");
+        directories.create("main");
+        directories.secrets("main").mount(1 << 20);
+        new ProcessBuilder("rm", "-rf", directories.root().toString()).start().waitFor();
+        FileTree.delete(directories.root());
+        assertFalse(Files.exists(directories.root()));
+    }
+
+    @Test
     @Tag("campaign")
     void aContainerHasThemInMemory() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");

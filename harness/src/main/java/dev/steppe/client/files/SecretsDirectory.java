@@ -27,6 +27,9 @@ public record SecretsDirectory(Path task) {
     private static final String PARENT = TaskFiles.STAGING_PREFIX + "secrets";
     private static final String SOURCE = "steppe-secrets";
 
+    /** Whether the kernel is older than 6.4. It logs every attempt with an option that it does not know. */
+    private static volatile boolean lacksNoSwap;
+
     /** The root of the file system. */
     Path memory() {
         return task.resolveSibling(PARENT).resolve(Objects.requireNonNull(task.getFileName()));
@@ -70,12 +73,7 @@ public record SecretsDirectory(Path task) {
     public void mount(long sizeBytes) throws IOException {
         MountCalls.load();
         unmount(); // A client may have died between the two mounts.
-        String options = "mode=700,size=" + sizeBytes;
-        try {
-            MountCalls.mountTmpfs(SOURCE, memory(), options + ",noswap");
-        } catch (IOException beforeLinux64) {
-            MountCalls.mountTmpfs(SOURCE, memory(), options);
-        }
+        mountMemory("mode=700,size=" + sizeBytes);
         try (Descriptor onDisk = MountCalls.pin(task.resolve(NAME))) {
             if (!Files.isDirectory(onDisk.path())) {
                 throw new IOException("the task has replaced its directory secrets/");
@@ -88,19 +86,33 @@ public record SecretsDirectory(Path task) {
         }
     }
 
+    private void mountMemory(String options) throws IOException {
+        try {
+            MountCalls.mountTmpfs(SOURCE, memory(), lacksNoSwap ? options : options + ",noswap");
+        } catch (IOException e) {
+            MountCalls.mountTmpfs(SOURCE, memory(), options);
+            lacksNoSwap = true;
+        }
+    }
+
     /** Discards the secrets. */
     public void unmount() throws IOException {
-        if (Files.isDirectory(content())) {
+        // Not by its content: an operator's rm -r deletes that, and leaves the mounts.
+        if (!device(memory()).equals(device(task.resolveSibling(PARENT)))) {
             MountCalls.load();
             try {
                 // Mount namespaces that were copied meanwhile keep the file system, but need not keep its files.
                 ConfinedDirectory.of(content(), path -> true).empty();
             } catch (IOException e) {
-                LOG.log(Level.DEBUG, "another thread discards the same secrets", e);
+                LOG.log(Level.DEBUG, "the secrets are deleted already", e);
             }
             MountCalls.detach(task.resolve(NAME));
             MountCalls.detach(memory());
         }
+    }
+
+    private static Object device(Path directory) throws IOException {
+        return Files.getAttribute(directory, "unix:dev");
     }
 
     /** Discards the secrets of all tasks of the allocation with this directory. */

@@ -26,8 +26,9 @@ final class ControlGroups {
     private static final int SHARES_MIN = 2;
     private static final int SHARES_MAX = 262_144;
     private static final int WEIGHT_MAX = 10_000;
-    /** Files that a kernel has only if it counts swap. */
-    private static final List<String> SWAP_FILES = List.of("memory.swap.max", "memory.memsw.limit_in_bytes");
+    /** Files that not every kernel has. */
+    private static final List<String> SWAP_FILES =
+            List.of("memory.swap.max", "memory.memsw.limit_in_bytes", "memory.swappiness");
 
     private final GroupHierarchy hierarchy;
     private final String owner;

@@ -38,6 +38,7 @@ final class MountTree implements AutoCloseable {
     private static final int LINKS_MAX = 40; // as in Linux
 
     private final Path top;
+    private final Path scratch;
     private final List<Descriptor> descriptors = new ArrayList<>();
     /** What each mount holds, by its path. */
     private final Map<Path, Content> mounts = new TreeMap<>();
@@ -69,23 +70,29 @@ final class MountTree implements AutoCloseable {
      */
     record Place(Path path, Path file) {}
 
-    private MountTree(Path top) throws IOException {
+    private MountTree(Path top, Path scratch) throws IOException {
+        this.scratch = scratch;
         this.top = top;
         root = pin(top);
     }
 
-    /** An empty tree in memory, mounted on {@code directory}. */
-    static MountTree empty(Path directory) throws IOException {
+    /**
+     * An empty tree in memory.
+     *
+     * @param scratch a directory of the client's for mount points, created if missing
+     */
+    static MountTree empty(Path scratch) throws IOException {
+        Path directory = Files.createDirectories(scratch.resolve("root"));
         MountCalls.mountTmpfs(NAME, directory, "mode=755");
         MountCalls.makeUnbindable(directory);
-        MountTree tree = new MountTree(directory);
+        MountTree tree = new MountTree(directory, scratch);
         tree.mounts.put(ROOT, Content.OF_TASK);
         return tree;
     }
 
     /** The machine's own tree. */
-    static MountTree ofMachine() throws IOException {
-        return new MountTree(ROOT);
+    static MountTree ofMachine(Path scratch) throws IOException {
+        return new MountTree(ROOT, scratch);
     }
 
     /** The file at a path; empty if there is none. */
@@ -134,10 +141,31 @@ final class MountTree implements AutoCloseable {
         return reach(place.path(), Missing.GIVE_UP);
     }
 
+    /**
+     * As {@link #bind}, read-only. The mount gets that flag before it is where a running task could exchange it for
+     * another one.
+     */
+    void bindReadOnly(Path source, Path path) throws IOException {
+        Path stage = stage(attributes(source).isDirectory());
+        MountCalls.bind(source, stage);
+        MountCalls.makeReadOnly(stage);
+        bind(stage, path, Content.OF_MACHINE);
+        MountCalls.detach(stage);
+    }
+
+    /** A mount point that all namespaces may use at once. */
+    private Path stage(boolean isDirectory) throws IOException {
+        return isDirectory
+                ? Files.createDirectories(scratch.resolve("directory"))
+                : Files.write(Files.createDirectories(scratch).resolve("file"), new byte[0]);
+    }
+
     private Place mountPoint(Path source, Path path) throws IOException {
         boolean isDirectory = attributes(source).isDirectory();
         Place place = reach(path, isDirectory ? Missing.CREATE_DIRECTORY : Missing.CREATE_FILE);
-        if (attributes(place.file()).isDirectory() != isDirectory) {
+        if (place.path().equals(ROOT)) {
+            throw new IOException("nothing can be mounted on " + path + ", which leads to the root");
+        } else if (attributes(place.file()).isDirectory() != isDirectory) {
             throw new IOException(
                     isDirectory
                             ? "a directory cannot be mounted on the file " + path

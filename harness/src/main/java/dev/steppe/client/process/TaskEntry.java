@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the commands that enter the groups, namespaces, user and environment of a task. Any thread. */
 final class TaskEntry {
     private static final String MOUNTS = "mnt";
+    private static final String MOUNT_POINTS = "mount-points";
 
     private final Path directory;
     private final MachineView view;
@@ -101,12 +102,11 @@ final class TaskEntry {
     private MountNamespace.Mounting ownRoot(
             TaskLaunch launch, Invocation how, TaskUser user, Isolation isolation, Resolution resolution)
             throws IOException {
-        Path top = Files.createDirectories(directory.resolve("root"));
         TaskRoot.prepareDirectories(launch.directories());
         List<String> texts = new ArrayList<>(how.command());
         texts.add(how.workDir());
         return () -> {
-            try (MountTree tree = MountTree.empty(top)) {
+            try (MountTree tree = MountTree.empty(directory.resolve(MOUNT_POINTS))) {
                 new TaskRoot(tree, launch, view, user, machineMounts).build(isolation, texts);
                 resolution.run(path -> tree.find(path).map(MountTree.Place::file));
                 tree.pivot();
@@ -114,9 +114,9 @@ final class TaskEntry {
         };
     }
 
-    private static MountNamespace.Mounting machineWithVolumes(TaskLaunch launch, Resolution resolution) {
+    private MountNamespace.Mounting machineWithVolumes(TaskLaunch launch, Resolution resolution) {
         return () -> {
-            try (MountTree tree = MountTree.ofMachine()) {
+            try (MountTree tree = MountTree.ofMachine(directory.resolve(MOUNT_POINTS))) {
                 VolumeMounts.mount(tree, launch, Map.of());
                 resolution.run(Optional::of);
             }

@@ -130,7 +130,9 @@ final class TaskRoot {
         texts.add(own.task().toString());
         for (String name : namesInTmp(texts)) {
             Path entry = TMP.resolve(name);
-            if (Files.exists(entry, LinkOption.NOFOLLOW_LINKS) && !Files.isSymbolicLink(entry)) {
+            if (Files.exists(entry)
+                    && !Files.isSymbolicLink(entry)
+                    && hidden.stream().noneMatch(entry::startsWith)) {
                 show(entry, entry);
             }
         }

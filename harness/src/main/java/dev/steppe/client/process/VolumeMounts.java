@@ -2,7 +2,6 @@ package dev.steppe.client.process;
 
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskLaunch;
-import dev.steppe.client.files.MountCalls;
 import dev.steppe.client.process.MountTree.Content;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,24 +49,29 @@ final class VolumeMounts {
     static void mount(MountTree tree, TaskLaunch launch, Map<Path, Path> aliases) throws IOException {
         Map<Path, TaskLaunch.Mount> mounts = new TreeMap<>(); // parents first
         for (TaskLaunch.Mount mount : launch.mounts()) {
-            Path written = destination(launch, mount);
-            Path destination = tree.find(written).map(MountTree.Place::path).orElse(written);
+            Path destination = withoutLinks(tree, destination(launch, mount));
             mounts.put(destination, mount);
-            aliases.forEach((first, second) -> {
+            for (Map.Entry<Path, Path> alias : aliases.entrySet()) {
+                Path first = alias.getKey();
+                Path second = withoutLinks(tree, alias.getValue());
                 if (destination.startsWith(second)) {
                     mounts.put(first.resolve(second.relativize(destination)), mount);
                 } else if (tree.isIn(destination, first)) {
                     mounts.put(second.resolve(first.relativize(destination)), mount);
                 }
-            });
+            }
         }
         for (Map.Entry<Path, TaskLaunch.Mount> entry : mounts.entrySet()) {
             TaskLaunch.Mount mount = entry.getValue();
-            Content content = mount.isReadOnly() ? Content.OF_MACHINE : Content.OF_TASK;
-            MountTree.Place place = tree.bind(mount.source(), entry.getKey(), content);
             if (mount.isReadOnly()) {
-                MountCalls.makeReadOnly(place.file());
+                tree.bindReadOnly(mount.source(), entry.getKey());
+            } else {
+                tree.bind(mount.source(), entry.getKey(), Content.OF_TASK);
             }
         }
+    }
+
+    private static Path withoutLinks(MountTree tree, Path path) throws IOException {
+        return tree.find(path).map(MountTree.Place::path).orElse(path);
     }
 }

@@ -250,6 +250,21 @@ final class IsolationTest {
     }
 
     @Test
+    void aTaskInheritsNothingOfTheAgent() throws Exception {
+        TaskEnvironment environment = new TaskEnvironment(new RunFiles(data, "heir"));
+        environment.write(new TaskEnvironment.Membership("", List.of(), List.of()), machine, Map.of());
+        String asAgent = "umask 077; echo 500 > /proc/self/oom_score_adj; exec nice -n 3 \"$@\"";
+        List<String> words = new ArrayList<>(List.of("setsid", "sh", "-c", asAgent, "agent"));
+        words.addAll(new EntryScript(List.of(), environment, 77)
+                .words(
+                        TaskUser.named(""),
+                        List.of(),
+                        List.of("sh", "-c", "umask; nice; cat /proc/self/oom_score_adj; ls /proc/$$/fd")));
+        byte[] output = TaskEntry.builder(words).start().getInputStream().readAllBytes();
+        assertEquals("0022\n0\n77\n0\n1\n2\n", new String(output, StandardCharsets.UTF_8));
+    }
+
+    @Test
     void theGroupSetsTheResolver() throws Exception {
         dns = new TaskLaunch.Dns(List.of("192.0.2.1"), List.of("a.test", "b.test"), List.of("ndots:2"));
         assertEquals(
