@@ -2,6 +2,7 @@ package dev.steppe.api;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
+import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -12,6 +13,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.Member;
 import java.time.Duration;
 import java.util.List;
@@ -227,6 +229,37 @@ public interface Engine extends AutoCloseable {
      * the calling thread. Reserved nodes are known only on the server that leads.
      */
     default QueueStatus queue() {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
+    }
+
+    /** Creates or changes a node pool; refused for {@code default} and {@code all}. */
+    default CompletableFuture<EngineAnswer> putNodePool(NodePool pool) {
+        return notSupported();
+    }
+
+    /** Removes a node pool; refused while a node is in it, or a job that names it is under way. */
+    default CompletableFuture<EngineAnswer> deleteNodePool(String name) {
+        return notSupported();
+    }
+
+    /**
+     * Registers or changes a volume, and wakes the jobs that wait for it. The node of a host volume must also list it
+     * in its equipment. The engine creates no storage, and an existing volume keeps its claims.
+     */
+    default CompletableFuture<EngineAnswer> putVolume(Volume volume) {
+        return notSupported();
+    }
+
+    /** Removes a volume; refused while an allocation uses it. */
+    default CompletableFuture<EngineAnswer> deleteVolume(String namespace, String id) {
+        return notSupported();
+    }
+
+    /**
+     * The numbers of this server's log, of the rows by status, and of the queue, ordered by name. Reads the whole state
+     * on the calling thread.
+     */
+    default List<Gauge> metrics() {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
 

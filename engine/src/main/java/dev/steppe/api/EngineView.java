@@ -1,5 +1,6 @@
 package dev.steppe.api;
 
+import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
@@ -7,6 +8,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.volume.Volume;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,6 +75,16 @@ public interface EngineView {
 
     /** The deployments of all jobs that are not over, oldest first. */
     default List<Deployment> openDeployments() {
+        throw notSupported();
+    }
+
+    /** The node pools that were stored, ordered by name. Pools that nodes are in exist without that. */
+    default List<NodePool> nodePools() {
+        throw notSupported();
+    }
+
+    /** The registered volumes with their claims. */
+    default List<Volume> volumes() {
         throw notSupported();
     }
 

@@ -7,6 +7,7 @@ import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineView;
+import dev.steppe.api.Gauge;
 import dev.steppe.api.Launch;
 import dev.steppe.api.Placements;
 import dev.steppe.api.StateChange;
@@ -20,6 +21,7 @@ import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.leader.PendingRegistrations;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -39,6 +41,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.Member;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -339,6 +342,39 @@ final class EmbeddedEngine implements Engine {
         return leader.onceCurrent(view -> view.follows(ApplyRule.QUEUE_HAS_SETTINGS)
                 ? propose(new Command.WriteKeyValues(List.of(row)))
                 : refused(RefusalCode.LEVEL_TOO_LOW, "reserve nodes or weigh namespaces"));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> putNodePool(NodePool pool) {
+        return propose(new Command.PutNodePool(Required.value("pool", pool)));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> deleteNodePool(String name) {
+        Command.DropNodePool drop = new Command.DropNodePool(Required.value("name", name));
+        Command.WriteKeyValues settings =
+                new Command.WriteKeyValues(List.of(QueueSettings.OF_POOLS.delete(name, Command.ANY_INDEX)));
+        return leader.onceCurrent(view ->
+                propose(view.follows(ApplyRule.QUEUE_HAS_SETTINGS) ? new Command.WithKeyValues(drop, settings) : drop));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> putVolume(Volume volume) {
+        return propose(new Command.PutVolume(Required.value("volume", volume)));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> deleteVolume(String namespace, String id) {
+        return propose(new Command.DropVolume(Required.value("namespace", namespace), Required.value("id", id)));
+    }
+
+    @Override
+    public List<Gauge> metrics() {
+        return new RegionGauges(settings.region())
+                .addLog(server.status())
+                .addRows(server.view(), allocation -> allocation.status().client())
+                .addQueue(server.queue(), wallClock.time())
+                .toList();
     }
 
     @Override

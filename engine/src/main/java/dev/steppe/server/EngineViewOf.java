@@ -3,6 +3,7 @@ package dev.steppe.server;
 import dev.steppe.api.EngineView;
 import dev.steppe.base.Required;
 import dev.steppe.feasible.StartOrder;
+import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
@@ -10,6 +11,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -98,6 +100,16 @@ record EngineViewOf(StateView state) implements EngineView {
         List<Deployment> open = new ArrayList<>();
         state.forEachOpenDeployment(open::add);
         return Collections.unmodifiableList(open);
+    }
+
+    @Override
+    public List<NodePool> nodePools() {
+        return state.pools();
+    }
+
+    @Override
+    public List<Volume> volumes() {
+        return state.volumes();
     }
 
     /** The nodes by ordinal, read from the state. */

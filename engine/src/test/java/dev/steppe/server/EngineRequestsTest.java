@@ -11,16 +11,25 @@ import dev.steppe.api.EngineAnswer.Accepted;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineThreads;
 import dev.steppe.api.EngineView;
+import dev.steppe.api.Gauge;
 import dev.steppe.api.Launch;
+import dev.steppe.feasible.FeasibleWorld;
+import dev.steppe.model.config.NodePool;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.VolumeAsk;
+import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.volume.Volume;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +95,51 @@ final class EngineRequestsTest {
         assertInstanceOf(
                 EngineAnswer.Refused.class,
                 engine.submit(ServerFixture.twoRegionJob(KEY), 0).join());
+    }
+
+    @Test
+    void keepsANodePoolUntilItIsDeleted() {
+        NodePool pool = new NodePool("gpu", "", SchedulerConfig.Algorithm.SPREAD, null);
+        assertInstanceOf(Accepted.class, drive(engine.putNodePool(pool)));
+        assertEquals(List.of(pool), engine.view().nodePools());
+        assertInstanceOf(Accepted.class, drive(engine.deleteNodePool("gpu")));
+        assertEquals(List.of(), engine.view().nodePools());
+        assertInstanceOf(EngineAnswer.Refused.class, drive(engine.deleteNodePool("gpu")));
+    }
+
+    @Test
+    void aJobWaitsInTheMetricsUntilItsVolumeIsRegistered() {
+        Equipment equipment = FeasibleWorld.storage(Map.of("data", new Equipment.HostVolume(false, "v1")), Map.of());
+        drive(engine.register(
+                ServerFixture.node("n1").toBuilder().equipment(equipment).build()));
+        Job job = ServerFixture.job(KEY, 1);
+        TaskGroup group = job.groups().get(0);
+        VolumeAsk mount = new VolumeAsk("data", VolumeAsk.Kind.HOST, "data", false, "", "", false, false);
+        group = group.toBuilder()
+                .needs(new GroupNeeds(group.needs().network(), List.of(mount), false, false))
+                .build();
+        drive(engine.submit(job.toBuilder().groups(List.of(group)).build()));
+        drive(engine.settled(KEY));
+        assertEquals(1, sumOf("steppe_queue_jobs"));
+
+        List<Volume.Mode> modes = List.of(new Volume.Mode("single-node-writer", "file-system"));
+        Volume volume = new Volume(
+                "default", "v1", Volume.Kind.HOST, "data", "n1", true, true, true, modes, List.of(), List.of());
+        assertInstanceOf(Accepted.class, drive(engine.putVolume(volume)));
+        Eventually.equal(1.0, () -> {
+            drive(engine.settled(KEY));
+            return sumOf("steppe_allocations");
+        });
+        assertEquals(1, sumOf("steppe_raft_leader"));
+        assertEquals(1, engine.view().volumes().get(0).claims().size());
+        assertInstanceOf(EngineAnswer.Refused.class, drive(engine.deleteVolume("default", "v1")));
+    }
+
+    private double sumOf(String name) {
+        return engine.metrics().stream()
+                .filter(gauge -> gauge.name().equals(name))
+                .mapToDouble(Gauge::value)
+                .sum();
     }
 
     @Test

@@ -1,0 +1,121 @@
+package dev.steppe.server;
+
+import dev.steppe.api.Gauge;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.raft.api.RaftGauges;
+import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.state.StateContent;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Collects the numbers of one server for embedders and agents, each with the region as a label. Used by one thread. */
+public final class RegionGauges {
+    private static final List<String> QUEUE_GAUGES = List.of(
+            "jobs",
+            "allocations",
+            "cpu_mhz",
+            "cores",
+            "memory_mb",
+            "devices",
+            "reserved_nodes",
+            "longest_wait_seconds");
+
+    private final String region;
+    private final List<Gauge> gauges = new ArrayList<>();
+
+    /** Begins without a gauge. */
+    public RegionGauges(String region) {
+        this.region = region;
+    }
+
+    /** Adds one number. */
+    public void add(String name, Map<String, String> labels, double value) {
+        SortedMap<String, String> all = new TreeMap<>(labels);
+        all.put("region", region);
+        gauges.add(new Gauge(name, all, value));
+    }
+
+    /** Adds the numbers of the log. */
+    public RegionGauges addLog(RaftStatus status) {
+        RaftGauges.read(
+                status,
+                (name, followerId, value) -> add(
+                        name, followerId == 0 ? Map.of() : Map.of("follower", Integer.toString(followerId)), value));
+        return this;
+    }
+
+    /** Adds how many rows of each table are in each status. Reads every row. */
+    public RegionGauges addRows(StateView view, Function<Allocation, Allocation.ClientStatus> statusOf) {
+        StateContent content = view.content();
+        Map<Enum<?>, Integer> counts = new TreeMap<>(Comparator.comparing(Enum::name));
+        for (int at = content.allocationFrom(0); at != StateContent.NONE; at = content.allocationFrom(at + 1)) {
+            counts.merge(statusOf.apply(content.allocationAt(at)), 1, Integer::sum);
+        }
+        drain("steppe_allocations", counts);
+        for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
+            counts.merge(content.evaluationAt(at).status(), 1, Integer::sum);
+        }
+        drain("steppe_evaluations", counts);
+        for (int at = content.deploymentFrom(0); at != StateContent.NONE; at = content.deploymentFrom(at + 1)) {
+            counts.merge(content.deploymentAt(at).status(), 1, Integer::sum);
+        }
+        drain("steppe_deployments", counts);
+        for (int ordinal = 0; ordinal < content.nodeCount(); ordinal++) {
+            counts.merge(content.nodeAt(ordinal).status(), 1, Integer::sum);
+        }
+        drain("steppe_nodes", counts);
+        return this;
+    }
+
+    private void drain(String name, Map<Enum<?>, Integer> counts) {
+        counts.forEach((status, count) ->
+                add(name, Map.of("status", status.name().toLowerCase(Locale.ROOT)), count));
+        counts.clear();
+    }
+
+    /**
+     * Adds the sums of the default node pool, and of each other one in which jobs wait.
+     *
+     * @param nowMs wall clock
+     */
+    public RegionGauges addQueue(QueueStatus queue, long nowMs) {
+        Map<String, Map<String, Double>> byPool = new TreeMap<>();
+        byPool.put(Job.DEFAULT_POOL, new TreeMap<>());
+        for (QueueStatus.WaitingJob job : queue.jobs()) {
+            Map<String, Double> sums = byPool.computeIfAbsent(job.place().nodePool(), unused -> new TreeMap<>());
+            sums.merge("jobs", 1.0, Double::sum);
+            sums.merge("reserved_nodes", (double) job.reserved().nodeIds().size(), Double::sum);
+            long waitMs = job.sinceMs() == 0 ? 0 : Math.max(0, nowMs - job.sinceMs());
+            sums.merge("longest_wait_seconds", waitMs / 1_000.0, Math::max);
+        }
+        for (QueueStatus.Demand demand : queue.demand()) {
+            Map<String, Double> sums = byPool.computeIfAbsent(demand.nodePool(), unused -> new TreeMap<>());
+            double count = (double) demand.allocationCount();
+            sums.merge("allocations", count, Double::sum);
+            sums.merge("cpu_mhz", count * demand.shape().resources().cpuMhz(), Double::sum);
+            sums.merge("cores", count * demand.shape().coreCount(), Double::sum);
+            sums.merge("memory_mb", count * demand.shape().resources().memoryMb(), Double::sum);
+            demand.shape()
+                    .deviceThousandths()
+                    .values()
+                    .forEach(thousandths -> sums.merge("devices", count * thousandths / 1_000, Double::sum));
+        }
+        byPool.forEach((pool, sums) -> QUEUE_GAUGES.forEach(
+                name -> add("steppe_queue_" + name, Map.of("node_pool", pool), sums.getOrDefault(name, 0.0))));
+        return this;
+    }
+
+    /** Ordered by name, since Prometheus wants the lines of a name together. */
+    public List<Gauge> toList() {
+        return gauges.stream().sorted(Comparator.comparing(Gauge::name)).toList();
+    }
+}
