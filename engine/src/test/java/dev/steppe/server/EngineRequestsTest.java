@@ -114,7 +114,7 @@ final class EngineRequestsTest {
                 ServerFixture.node("n1").toBuilder().equipment(equipment).build()));
         Job job = ServerFixture.job(KEY, 1);
         TaskGroup group = job.groups().get(0);
-        VolumeAsk mount = new VolumeAsk("data", VolumeAsk.Kind.HOST, "data", false, "", "", false, false);
+        VolumeAsk mount = new VolumeAsk("data", VolumeAsk.Kind.HOST, "data", false, "", "", false, true);
         group = group.toBuilder()
                 .needs(new GroupNeeds(group.needs().network(), List.of(mount), false, false))
                 .build();
