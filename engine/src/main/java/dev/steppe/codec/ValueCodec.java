@@ -1,11 +1,11 @@
 package dev.steppe.codec;
 
+import dev.steppe.base.ArraySortedMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,15 +76,16 @@ public interface ValueCodec<T> {
                     if (count == 0) {
                         return Collections.emptySortedMap();
                     }
-                    TreeMap<String, T> rows = new TreeMap<>();
+                    String[] names = new String[count];
+                    Object[] values = new Object[count];
                     for (int i = 0; i < count; i++) {
-                        String name = in.text();
-                        if (!rows.isEmpty() && rows.lastKey().compareTo(name) >= 0) {
+                        names[i] = in.text();
+                        if (i > 0 && names[i - 1].compareTo(names[i]) >= 0) {
                             throw new MalformedBytes("keys out of order before byte " + in.offset());
                         }
-                        rows.put(name, take(in));
+                        values[i] = take(in);
                     }
-                    return rows;
+                    return ArraySortedMap.wrap(names, values);
                 });
     }
 

@@ -7,6 +7,8 @@ import org.agrona.MutableDirectBuffer;
 
 /** Writes values one after the other: little-endian numbers, strings as length and UTF-8, enums by name. Reused. */
 public class WireWriter implements ValueWriter {
+    private static final int SHORT_MAX_CHARS = 24;
+
     private MutableDirectBuffer buffer;
     private int atOffset;
 
@@ -69,7 +71,21 @@ public class WireWriter implements ValueWriter {
     /** A string: length in bytes, then UTF-8. An unpaired surrogate becomes {@code ?}. */
     @Override
     public WireWriter text(String value) {
-        return bytes(value.getBytes(StandardCharsets.UTF_8));
+        if (!isShortAscii(value)) {
+            return bytes(value.getBytes(StandardCharsets.UTF_8));
+        }
+        var(value.length());
+        atOffset += buffer.putStringWithoutLengthAscii(atOffset, value);
+        return this;
+    }
+
+    /** Most texts are such names, which need no array in between. */
+    private static boolean isShortAscii(String text) {
+        boolean isAscii = text.length() <= SHORT_MAX_CHARS;
+        for (int i = 0; isAscii && i < text.length(); i++) {
+            isAscii = text.charAt(i) < 0x80;
+        }
+        return isAscii;
     }
 
     /** Length, then the bytes. */

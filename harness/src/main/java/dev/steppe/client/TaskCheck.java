@@ -288,8 +288,9 @@ final class TaskCheck {
     /** Whether {@link #targets} finds nothing in the values, whatever their job is. */
     static boolean isPlain(Map<String, String> values) {
         List<JobFinding> found = new ArrayList<>();
+        Findings findings = new Findings(found::add, "", "");
         for (String text : values.values()) {
-            absentServices("", text, new Findings(found::add, "", ""));
+            absentServices("", text, findings);
             if (text.contains(TARGET) || !found.isEmpty()) {
                 return false;
             }

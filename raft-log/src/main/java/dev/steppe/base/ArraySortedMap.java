@@ -22,10 +22,14 @@ public final class ArraySortedMap<V> extends AbstractMap<String, V> implements S
     private final String[] keys;
     private final Object[] values;
 
-    /** Takes over the arrays; {@code keys} ascend. */
-    ArraySortedMap(String[] keys, Object[] values) {
+    private ArraySortedMap(String[] keys, Object[] values) {
         this.keys = keys;
         this.values = values;
+    }
+
+    /** A map that takes over the arrays, unchecked: the keys ascend, and each has a value of type {@code V}. */
+    public static <V> SortedMap<String, V> wrap(String[] keys, Object[] values) {
+        return new ArraySortedMap<>(keys, values);
     }
 
     /** A map equal to {@code map}, which shares the keys of {@code sibling} if both are of this class and alike. */

@@ -60,6 +60,6 @@ public final class Required {
             }
             copies[i] = copy;
         }
-        return new ArraySortedMap<>(keys, copies);
+        return ArraySortedMap.wrap(keys, copies);
     }
 }

@@ -135,11 +135,21 @@ public record Job(
     /** Another job of the same template, see {@link #hasTemplateOf}. It shares as much as it can with this job. */
     public Job instance(JobKey newKey, String newName, SortedMap<String, String> newMeta) {
         boolean isNeighbour = newKey.namespace().equals(key.namespace());
-        return toBuilder()
-                .key(isNeighbour ? new JobKey(key.namespace(), newKey.id()) : newKey)
-                .name(newName)
-                .meta(ArraySortedMap.sharingKeys(Required.map("Job.meta", newMeta), meta))
-                .build();
+        return new Job(
+                isNeighbour ? new JobKey(key.namespace(), newKey.id()) : newKey,
+                newName,
+                priority,
+                allAtOnce,
+                datacenters,
+                constraints,
+                ArraySortedMap.sharingKeys(Required.map("Job.meta", newMeta), meta),
+                groups,
+                multiregion,
+                opaque,
+                type,
+                nodePool,
+                preferences,
+                lineage);
     }
 
     /** Whether the jobs have one template, and are known to differ at most in key and name. */

@@ -6,6 +6,7 @@ import dev.steppe.model.refusal.IdFormat;
 import dev.steppe.model.time.Timeline;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -214,9 +215,6 @@ public final class PublicIds implements IdFormat {
     }
 
     private static String text(Bits bits) {
-        String high = HexFormat.of().toHexDigits(bits.high());
-        String low = HexFormat.of().toHexDigits(bits.low());
-        return high.substring(0, 8) + "-" + high.substring(8, 12) + "-" + high.substring(12) + "-" + low.substring(0, 4)
-                + "-" + low.substring(4);
+        return new UUID(bits.high(), bits.low()).toString();
     }
 }

@@ -82,7 +82,7 @@ record JobVerdict(List<String> errors, List<String> warnings) {
 
     /** Adds the warnings to those that {@code response} has. */
     Written addTo(Written response) {
-        if (response.body() instanceof ObjectNode body) {
+        if (response.body() instanceof ObjectNode body && !(warnings.isEmpty() && body.has("Warnings"))) {
             body.put(
                     "Warnings",
                     (String.join("\n", warnings) + "\n" + body.path("Warnings").asText()).strip());
