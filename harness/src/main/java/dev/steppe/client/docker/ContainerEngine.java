@@ -283,7 +283,7 @@ final class ContainerEngine implements AutoCloseable {
 
     /** Does not wait for their delay. */
     void removeUnusedImages() throws IOException {
-        collector.collect(0);
+        collector.collectNow();
     }
 
     @Override

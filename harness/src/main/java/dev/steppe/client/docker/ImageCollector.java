@@ -27,6 +27,7 @@ final class ImageCollector implements AutoCloseable {
     private static final long RESPONSE_MAX_MS = 60_000;
     private static final long TICK_MIN_MS = 100;
     private static final long TICK_MAX_MS = 10_000;
+    private static final long RETRY_MS = 3_000;
     private static final String ID_PREFIX = "sha256:";
 
     private final EngineClient engine;
@@ -39,6 +40,9 @@ final class ImageCollector implements AutoCloseable {
     });
     /** When each image was last known to be in use. Guarded by this. */
     private final Map<Image, Long> usedNanos = new HashMap<>();
+
+    /** Images whose delay is waived at the next collection. Guarded by this. */
+    private final Set<Image> overdue = new HashSet<>();
 
     private boolean isTicking;
 
@@ -113,28 +117,60 @@ final class ImageCollector implements AutoCloseable {
         }
     }
 
-    /** Removes the images that no container has used for {@code idleMinMs}. Blocks. */
-    void collect(long idleMinMs) throws IOException {
+    /**
+     * Removes the unused images without their delay. Blocks. The others get a second chance shortly after, since the
+     * container of a task that has just ended is still being removed.
+     */
+    void collectNow() throws IOException {
+        collect(0);
+        retrySoon();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // A tick logs its failures.
+    private synchronized void retrySoon() {
+        if (overdue.addAll(usedNanos.keySet()) && !timer.isShutdown()) {
+            timer.schedule(this::tick, RETRY_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void collect(long idleMinMs) throws IOException {
         if (idle(idleMinMs).isEmpty()) {
             return;
         }
-        Set<String> inUse = new HashSet<>();
-        for (JsonNode container : engine.ask(Request.get("/containers/json?all=true"), RESPONSE_MAX_MS)) {
-            inUse.add(bare(container.path("ImageID").asText()));
-        }
+        JsonNode containers = engine.ask(Request.get("/containers/json?all=true"), RESPONSE_MAX_MS);
         for (Image image : idle(idleMinMs)) {
-            if (!inUse.contains(image.id) && remove(image)) {
+            if (!isInUse(image, containers) && remove(image)) {
                 forget(image);
             } else {
-                used(image.id);
+                keep(image);
             }
         }
+    }
+
+    /** A container that was created by another name of the image does not need this one. */
+    private boolean isInUse(Image image, JsonNode containers) throws IOException {
+        Set<String> createdBy = new HashSet<>();
+        for (JsonNode container : containers) {
+            if (bare(container.path("ImageID").asText()).equals(image.id)) {
+                createdBy.add(container.path("Image").asText());
+            }
+        }
+        if (!createdBy.isEmpty()) {
+            for (JsonNode name : inspect(image.id).path("RepoTags")) {
+                // Engines add or omit the default registry.
+                if (!name.asText().endsWith(image.name) && !image.name.endsWith(name.asText())) {
+                    createdBy.remove(name.asText());
+                }
+            }
+        }
+        return !createdBy.isEmpty();
     }
 
     private synchronized List<Image> idle(long idleMinMs) {
         long nowNanos = System.nanoTime();
         return usedNanos.entrySet().stream()
-                .filter(entry -> TimeUnit.NANOSECONDS.toMillis(nowNanos - entry.getValue()) >= idleMinMs)
+                .filter(entry -> TimeUnit.NANOSECONDS.toMillis(nowNanos - entry.getValue()) >= idleMinMs
+                        || overdue.contains(entry.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -155,7 +191,13 @@ final class ImageCollector implements AutoCloseable {
         return true;
     }
 
+    private synchronized void keep(Image image) {
+        overdue.remove(image);
+        used(image.id);
+    }
+
     private synchronized void forget(Image image) {
+        overdue.remove(image);
         usedNanos.remove(image);
         store();
     }

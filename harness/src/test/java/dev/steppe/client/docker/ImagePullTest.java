@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -178,6 +179,26 @@ final class ImagePullTest {
         driver.reclaim(Reclaim.REQUESTED);
         assertEquals(1, engine.count("DELETE"));
         assertEquals(1, engine.count("DELETE /v1.41/images/a1"));
+    }
+
+    @Test
+    @Tag("campaign")
+    void aRequestAlsoRemovesTheImageOfAContainerThatWasJustEnding() throws Exception {
+        reopen(Map.of("gc.image_delay", "1h"));
+        fetch(Map.of("image", "localhost/a:1"));
+        engine.containers.add(Map.of("ImageID", "a1"));
+        driver.reclaim(Reclaim.REQUESTED);
+        engine.containers.clear();
+        Eventually.equal(Set.of(), engine.images::keySet);
+    }
+
+    @Test
+    void aContainerKeepsOnlyTheNameThatItWasCreatedBy() throws Exception {
+        fetch(Map.of("image", "localhost/a:1"));
+        fetch(Map.of("image", "localhost/b:1"));
+        engine.containers.add(Map.of("ImageID", "a1", "Image", "localhost/b:1"));
+        driver.reclaim(Reclaim.REQUESTED);
+        assertEquals(Set.of("localhost/b:1"), engine.images.keySet());
     }
 
     @Test
