@@ -18,6 +18,7 @@ import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.volume.Volume;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -68,6 +69,14 @@ final class ValueCodecTest {
         assertArrayEquals(new byte[] {0}, bytes(PlacementCodecs.HELD, Held.NONE));
         assertArrayEquals(new byte[] {0}, bytes(HistoryCodecs.HISTORY, History.NONE));
         assertArrayEquals(new byte[] {0}, bytes(PlacementCodecs.BLOCKAGE, Blockage.NONE));
+    }
+
+    @Test
+    void writesTheAgeOfABlockageInPlaceOfAnEmptyText() {
+        assertEquals(
+                "01000000" + "0a" + "73696e6365" + "0e12" + "000000",
+                HexFormat.of()
+                        .formatHex(bytes(PlacementCodecs.BLOCKAGE, Blockage.NONE.withSince(new Blockage.Since(7, 9)))));
     }
 
     @Test

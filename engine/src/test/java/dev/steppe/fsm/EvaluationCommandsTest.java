@@ -74,6 +74,17 @@ final class EvaluationCommandsTest {
     }
 
     @Test
+    void recordsNoAgeAtLevel1() {
+        FsmWorld old = FsmWorld.atLevel1();
+        Waiting waiting = new Waiting(Blockage.NONE, "", Trigger.QUEUED_ALLOCS);
+        Conclusion conclusion = new Conclusion(old.submit(WEB), Status.COMPLETE, 1, List.of(FAILURE), waiting);
+        old.apply(new Command.ConcludeEvaluations(FsmWorld.TERM, List.of(conclusion)));
+        assertEquals(
+                Blockage.NONE,
+                old.state().evaluation(Evaluation.idAt(old.index(), 0)).blockage());
+    }
+
+    @Test
     void createsABlockedEvaluationForUnplacedAllocations() {
         long evalId = world.submit(WEB);
         Blockage blockage = new Blockage(new TreeMap<>(Map.of("v1", true)), true, List.of("csi-volume:default:d"));

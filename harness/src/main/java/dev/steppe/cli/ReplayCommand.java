@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
                     + " a note."
         },
         mixinStandardHelpOptions = true,
-        subcommands = {ReplayOpenbCommand.class, ReplayAzureCommand.class},
+        subcommands = {ReplayOpenbCommand.class, ReplayAzureCommand.class, ReplayQueueCommand.class},
         exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
 final class ReplayCommand implements Runnable {
     @Spec
@@ -27,7 +27,7 @@ final class ReplayCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which trace? name openb or azure");
+        throw new ParameterException(spec.commandLine(), "which trace? name openb, azure or queue");
     }
 
     /** The exit code of a replay. Violated invariants are reported on standard error. */

@@ -76,6 +76,10 @@ public final class VmReplay implements SchedulingLoop.Listener {
         public Setup {
             arrivals = List.copyOf(arrivals);
         }
+
+        Lifetimes lifetimes() throws OperatingFault, IOException {
+            return Files.exists(durations) ? Lifetimes.read(durations, tables) : Lifetimes.published();
+        }
     }
 
     private VmReplay(Setup setup, List<Flavor> flavors, RegionLog log, long vcpuTotal) {
@@ -91,9 +95,7 @@ public final class VmReplay implements SchedulingLoop.Listener {
     public static VmReplayReport run(Setup setup) throws OperatingFault, IOException {
         long startNs = System.nanoTime();
         List<Flavor> flavors = Flavor.read(setup.flavors(), setup.tables());
-        Lifetimes lifetimes = Files.exists(setup.durations())
-                ? Lifetimes.read(setup.durations(), setup.tables())
-                : Lifetimes.published();
+        Lifetimes lifetimes = setup.lifetimes();
         try (RegionLog log = new UnloggedRegion();
                 ArrivalSequence arrivals = ArrivalSequence.open(setup.arrivals(), flavors, lifetimes, setup.tables())) {
             List<Node> nodes = VmWorkload.nodes(setup.nodeCount(), setup.seed());

@@ -80,7 +80,7 @@ final class VmWorkload {
         return known;
     }
 
-    private static TaskGroup newGroup(Flavor flavor, int count) {
+    static TaskGroup newGroup(Flavor flavor, int count) {
         Task machine = Task.of("machine", "qemu", flavor.vcpuCount() * MHZ_PER_VCPU, flavor.memoryMb());
         return TraceJobs.group(flavor.name(), count, machine);
     }

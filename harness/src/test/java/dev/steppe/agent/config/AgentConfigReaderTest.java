@@ -2,12 +2,14 @@ package dev.steppe.agent.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.config.AgentConfigReader.Reading;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cluster.ServerDefaults;
+import dev.steppe.model.config.ReservationConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,6 +91,22 @@ final class AgentConfigReaderTest {
         for (int count : List.of(0, 65)) {
             assertRefused("num_schedulers", SERVER.replace("id = 2", "id = 2\nnum_schedulers = " + count));
         }
+    }
+
+    @Test
+    void readsWhenJobsReserveNodes() throws Exception {
+        assertNull(server(Map.of()).reservation());
+        assertEquals(
+                new ReservationConfig(600_000, true),
+                Objects.requireNonNull(read(reserving("10m"), Map.of(), Map.of())
+                                .config()
+                                .server())
+                        .reservation());
+        assertRefused("after", reserving("soon"));
+    }
+
+    private static String reserving(String after) {
+        return SERVER.replace("id = 2", "id = 2\nreservation { after = \"" + after + "\" }");
     }
 
     private AgentConfig.Server server(Map<String, String> options) throws OperatingFault, IOException {
