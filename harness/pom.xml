@@ -239,6 +239,7 @@
                 <argument>${project.build.directory}/steppe-mutants.jar</argument>
                 <argument>${steppe.root}/raft-log/src/mutants</argument>
                 <argument>${steppe.root}/engine/src/mutants</argument>
+                <argument>${steppe.root}/harness/src/mutants</argument>
               </arguments>
             </configuration>
           </execution>

@@ -190,11 +190,17 @@ final class ReportCommands {
         entry.state().putEvaluation(followUp.withStatus(Evaluation.Status.CANCELED, 0, List.of(), entry.index()));
     }
 
-    private static ClientStatus client(ClientStatus before, ClientStatus reported) {
+    private ClientStatus client(ClientStatus before, ClientStatus reported) {
         return switch (before) {
             case COMPLETE, FAILED, LOST -> before;
             case RUNNING -> reported == ClientStatus.PENDING ? before : reported;
-            case PENDING, UNKNOWN -> reported;
+            case PENDING -> reported;
+            case UNKNOWN -> {
+                // A client that has lost its records begins the allocation anew.
+                boolean isBegunAnew =
+                        reported == ClientStatus.PENDING && entry.state().follows(ApplyRule.PENDING_REPORTS_RECONNECT);
+                yield isBegunAnew ? ClientStatus.RUNNING : reported;
+            }
         };
     }
 

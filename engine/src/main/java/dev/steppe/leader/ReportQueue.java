@@ -1,19 +1,14 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.ReportNodes;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.NodesReported;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
-import dev.steppe.reconcile.DisconnectTimeouts;
-import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,26 +53,8 @@ final class ReportQueue {
     }
 
     /** Queues a report that was validated. */
-    void add(long requestId, ReportAllocations report, StateView view, Consumer<Answer> answered) {
-        waiting.addLast(new Waiting(requestId, asReconnected(report, view), answered));
-    }
-
-    /**
-     * A client that has lost its records begins a disconnected allocation anew, and reports it as pending. Only a
-     * running allocation reconnects: a pending one would stay beside its replacement, with {@code lost_after} counting.
-     */
-    private static ReportAllocations asReconnected(ReportAllocations command, StateView view) {
-        List<Report> reports = command.reports();
-        List<Report> changed = null;
-        for (int i = 0; i < reports.size(); i++) {
-            Report report = reports.get(i);
-            Allocation row = report.client() == ClientStatus.PENDING ? view.allocation(report.id()) : null;
-            if (row != null && DisconnectTimeouts.hasToReconnect(row)) {
-                changed = changed == null ? new ArrayList<>(reports) : changed;
-                changed.set(i, new Report(report.id(), ClientStatus.RUNNING, report.health(), report.tasks()));
-            }
-        }
-        return changed == null ? command : new ReportAllocations(command.nodeId(), changed);
+    void add(long requestId, ReportAllocations report, Consumer<Answer> answered) {
+        waiting.addLast(new Waiting(requestId, report, answered));
     }
 
     /**

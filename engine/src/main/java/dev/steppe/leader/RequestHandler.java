@@ -213,7 +213,7 @@ public final class RequestHandler {
         } else if (command instanceof Command.RegisterNodes register) {
             register(propose.requestId(), register, answered);
         } else if (command instanceof Command.ReportAllocations report) {
-            reports.add(propose.requestId(), report, view, answered);
+            reports.add(propose.requestId(), report, answered);
         } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
             taskStates.add(propose.requestId(), write, answered);
         } else if (ApplyRule.DISPATCHES_SHARE_ENTRIES.holdsAt(level)

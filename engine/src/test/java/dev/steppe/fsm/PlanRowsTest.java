@@ -109,6 +109,19 @@ final class PlanRowsTest {
     }
 
     @Test
+    void reconnectsAnAllocationThatItsClientBeginsAnew() {
+        JobKey key = small.slot().job();
+        world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DISCONNECTED));
+        world.commitFully(marking(key, new Mark(small.id(), MarkKind.DISCONNECTED, 1)));
+        world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY));
+        world.report(small, ClientStatus.PENDING, Health.UNKNOWN);
+        assertEquals(
+                ClientStatus.RUNNING,
+                world.state().allocation(small.id()).status().client());
+        world.commitFully(marking(key, new Mark(small.id(), MarkKind.RECONNECTED, 0)));
+    }
+
+    @Test
     void keepsADisconnectedAllocationUntilItReconnects() {
         JobKey key = small.slot().job();
         long eval = world.triggers(key).size();

@@ -3,6 +3,7 @@ package dev.steppe.leader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
@@ -11,6 +12,7 @@ import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Spec;
 import dev.steppe.gateway.GatewayMessage.Watch;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -82,6 +84,20 @@ final class NodeWatchesTest {
         add(index);
         assertEquals(1, lastChanges().assignments().size());
         assertEquals(2, watch(index).assignments().size(), "the client has not seen the changes");
+    }
+
+    @Test
+    void namesEverythingWhenTheNodeIsBack() {
+        place("web");
+        add(watch(0).index());
+        region.apply(new Command.SetNodeStatus(List.of(NODE), NodeStatus.DISCONNECTED));
+        work();
+        assertEquals(1, answers.size(), "the same allocation should run");
+        region.apply(new Command.SetNodeStatus(List.of(NODE), NodeStatus.READY));
+        work();
+        assertEquals(
+                1,
+                assertInstanceOf(Assigned.class, answers.get(1)).assignments().size());
     }
 
     @Test

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When tasks start, start again and end. */
 final class TaskLifecycleTest {
@@ -252,8 +254,9 @@ final class TaskLifecycleTest {
         }
     }
 
-    @Test
-    void aCommandThatIsGivenUpLeavesNoProcess() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCommandThatIsGivenUpLeavesNoProcess(boolean isLeftToNextClient) throws Exception {
         try (ClientFixture fixture = new ClientFixture(directory)) {
             AllocationId id = fixture.run(job("service", script("main", FOREVER, "")), "web", Held.NONE);
             fixture.await(id, ClientStatus.RUNNING);
@@ -268,7 +271,11 @@ final class TaskLifecycleTest {
                     .toCompletableFuture()
                     .get();
             ProcessHandle orphan = ProcessHandle.of(Long.parseLong(pid.get())).orElseThrow();
-            session.kill();
+            if (isLeftToNextClient) {
+                fixture.restart(() -> {});
+            } else {
+                session.kill();
+            }
             Eventually.holds(
                     "the orphan has ended", () -> orphan.info().command().isEmpty());
         }

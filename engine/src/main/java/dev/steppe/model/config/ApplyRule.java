@@ -179,6 +179,12 @@ public enum ApplyRule {
      */
     JOBS_HAVE_WIDE_BOUNDS(2),
 
+    /**
+     * A disconnected allocation that its client reports as pending runs again. Before, it was pending, which no planner
+     * took for a reconnection.
+     */
+    PENDING_REPORTS_RECONNECT(2),
+
     /** One entry may start several children that have names. Before, each has an entry of its own. */
     DISPATCHES_SHARE_ENTRIES(2);
 

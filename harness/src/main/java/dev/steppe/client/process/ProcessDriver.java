@@ -76,6 +76,7 @@ abstract class ProcessDriver implements DriverValidator {
         String owner = Integer.toHexString(given.directory().toAbsolutePath().hashCode());
         groups = new ControlGroups(GroupHierarchy.ofClient(), name() + "-" + owner);
         entry = new TaskEntry(given.directory(), given.view());
+        new OpenCommands(given.directory()).killAbandoned();
         StrayRuns.remove(given.directory(), groups());
         if (missing().isEmpty()) {
             SupervisorLink.warmUp(given.directory());

@@ -161,7 +161,9 @@ final class TaskEntry {
                     TaskUser.named(membership.user()),
                     membership.capabilities(),
                     command.hasTerminal() ? inTerminal(command.words()) : command.words()));
-            return new ProcessExecSession(builder(line).start(), output);
+            Process process = builder(line).start();
+            new OpenCommands(directory).add(process);
+            return new ProcessExecSession(process, output);
         } catch (IOException e) {
             throw DriverFault.passing("the command could not be started: " + e);
         }

@@ -39,7 +39,7 @@ final class SimJobs {
         Task task = new Task("server", DRIVER, 100, 64, List.of(), env, new TreeMap<>(), CHECKED);
         Update update = new Update(
                 2,
-                1_000,
+                2_000,
                 setting.progressDeadlineMs() == 0 ? 15_000 : setting.progressDeadlineMs() / 2,
                 setting.progressDeadlineMs(),
                 setting.autoRevert(),

@@ -32,9 +32,13 @@ final class TaskChecker {
     /** The evaluation that ends the wait is timed by a plan, which may take this long to be committed. */
     private static final long EARLY_MS = 5_000;
 
+    /** Enough for a comparison and a report, also with slow entries. */
+    private static final long RECONNECT_MAX_MS = 10_000;
+
     private final SimRegion region;
     private final RegionWorld world;
     private final SortedMap<AllocationId, History> histories = new TreeMap<>();
+    private final Set<AllocationId> unknownIds = new TreeSet<>();
 
     /** What has happened to an allocation. */
     private static final class History {
@@ -50,6 +54,9 @@ final class TaskChecker {
         private boolean isRestarted;
         private boolean hasBeenAlone;
         private long unknownSinceMs;
+        /** When its client was last unable to report. */
+        private long unreachableMs;
+
         private long lostMs = Long.MIN_VALUE;
 
         private History(TaskGroup group) {
@@ -113,10 +120,13 @@ final class TaskChecker {
     private void changed(Allocation then, Allocation now, History history) {
         String name = now.slot().name() + " (" + now.id() + ")";
         ClientStatus before = then.status().client();
+        unknownIds.remove(now.id());
         switch (now.status().client()) {
             case UNKNOWN -> {
                 world.met(RegionMark.ALLOCATION_UNKNOWN);
                 history.unknownSinceMs = world.nowMs();
+                history.unreachableMs = world.nowMs();
+                unknownIds.add(now.id());
             }
             case RUNNING -> {
                 if (before == ClientStatus.UNKNOWN) {
@@ -255,6 +265,33 @@ final class TaskChecker {
 
     /** Time has passed; the next look follows within {@code nextMs}. */
     void look(SimNode node, long nextMs) {
+        unknownIds.forEach(id -> requireReconnection(node, id));
+        requireStopWithoutServers(node, nextMs);
+    }
+
+    private void requireReconnection(SimNode node, AllocationId id) {
+        Allocation allocation = region.view().allocation(id);
+        NodeRow row = region.view().node(node.declared().id());
+        if (allocation == null
+                || row == null
+                || !allocation.nodeId().equals(node.declared().id())) {
+            return;
+        }
+        History history = history(id);
+        if (allocation.isTerminal()
+                || !row.isReady()
+                || !node.agent().isAlive()
+                || node.isCut()
+                || !region.hasLeader()) {
+            history.unreachableMs = world.nowMs();
+        }
+        require(
+                world.nowMs() - history.unreachableMs < RECONNECT_MAX_MS,
+                "N4",
+                allocation.slot().name() + " (" + id + ") stays unknown, though its node is back");
+    }
+
+    private void requireStopWithoutServers(SimNode node, long nextMs) {
         long silenceMs = node.agent().link().silenceMs();
         if (!node.agent().isAlive() || silenceMs + nextMs < LocalJobs.STOP_ON_CLIENT_AFTER_MS) {
             return;

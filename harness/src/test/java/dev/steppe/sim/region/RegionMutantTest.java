@@ -15,15 +15,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulation of regions finds every mistake in {@code engine/src/mutants}. */
+/** The simulation of regions finds every mistake in {@code src/mutants} of the engine and of this module. */
 class RegionMutantTest {
     private static final Path JAR = Path.of("target", "steppe-mutants.jar");
     private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int SEEDS_MAX = 1_000;
 
     private static List<String> mutants() throws Exception {
-        try (Stream<Path> files = Files.list(Path.of("..", "engine", "src", "mutants"))) {
-            return files.map(file -> file.getFileName().toString())
+        try (Stream<Path> ofRollouts = Files.list(Path.of("..", "engine", "src", "mutants"));
+                Stream<Path> ofClients = Files.list(Path.of("src", "mutants"))) {
+            return Stream.concat(ofRollouts, ofClients)
+                    .map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".mutant"))
                     .map(name -> name.substring(0, name.indexOf('-')))
                     .sorted()
