@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AllocationCollector {
     private static final System.Logger LOG = System.getLogger(AllocationCollector.class.getName());
-    /** Allocations may end by the hundred in a second; the disk is measured once for them. */
+    /** Allocations may end by the hundred in a second; they are counted and the disk is measured once for them. */
     private static final long MEASURE_MIN_MS = 1_000;
 
     private final ClientParts parts;
@@ -101,7 +101,6 @@ final class AllocationCollector {
         Ended allocation = new Ended(id, finishedAtMs, parts.loop().nowMs());
         if (ended.putIfAbsent(id, allocation) == null && !mayBeAwaited) {
             deletable.add(allocation);
-            trim();
         }
         if (isPaused) {
             isReliefDue = true;
@@ -211,6 +210,7 @@ final class AllocationCollector {
     private void relieveAndPause() {
         isPaused = true;
         isReliefDue = false;
+        trim();
         relieve();
         parts.loop().after(MEASURE_MIN_MS, () -> {
             isPaused = false;

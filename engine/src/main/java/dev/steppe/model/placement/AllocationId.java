@@ -2,7 +2,7 @@ package dev.steppe.model.placement;
 
 import dev.steppe.base.Invariant;
 import java.util.HexFormat;
-import java.util.Locale;
+import java.util.UUID;
 
 /**
  * Identity of an allocation. Derived from the term of the leader that proposed the plan, the sequence of the plan in
@@ -44,8 +44,6 @@ public record AllocationId(long term, long sequence) implements Comparable<Alloc
     /** Formats as a UUID: 8-4-4-4-12 hexadecimal digits. */
     @Override
     public String toString() {
-        String digits = String.format(Locale.ROOT, "%016x%016x", term, sequence);
-        return digits.substring(0, 8) + "-" + digits.substring(8, 12) + "-" + digits.substring(12, 16) + "-"
-                + digits.substring(16, 20) + "-" + digits.substring(20);
+        return new UUID(term, sequence).toString();
     }
 }

@@ -56,12 +56,17 @@ record RunFiles(Path directory, String runId) {
 
     /** The runs in {@code directory} that were claimed, in no order. */
     static List<String> started(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return new ArrayList<>(files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(CLAIM))
-                    .map(name -> name.substring(0, name.length() - CLAIM.length()))
-                    .toList());
+        String[] names = directory.toFile().list(); // Called for each run that ends, so without a Path for each file.
+        if (names == null) {
+            throw new IOException(directory + " cannot be listed");
         }
+        List<String> runIds = new ArrayList<>();
+        for (String name : names) {
+            if (name.endsWith(CLAIM)) {
+                runIds.add(runOf(name));
+            }
+        }
+        return runIds;
     }
 
     /** The run that a file belongs to. */
