@@ -257,6 +257,7 @@ final class AllocationTable {
         store(runner);
         logs.begin();
         if (runner.isDead()) {
+            logs.finish(logsOf(runner));
             disks.onEnded(runner);
             if (forgotten.remove(id)) {
                 deleteForgotten(id);
@@ -345,16 +346,23 @@ final class AllocationTable {
         Map<Path, Long> open = new HashMap<>();
         for (AllocationRunner runner : runners.values()) {
             if (runner.isStarted() && !runner.isDead()) {
-                TaskDirectories own = directories(runner);
-                runner.logMaxBytes().forEach((task, maxBytes) -> {
-                    if (maxBytes > 0) {
-                        open.put(own.log(task, false), maxBytes);
-                        open.put(own.log(task, true), maxBytes);
-                    }
-                });
+                open.putAll(logsOf(runner));
             }
         }
         return open;
+    }
+
+    /** The first file of each output, with how much of the output is kept. */
+    private Map<Path, Long> logsOf(AllocationRunner runner) {
+        Map<Path, Long> files = new HashMap<>();
+        TaskDirectories own = directories(runner);
+        runner.logMaxBytes().forEach((task, maxBytes) -> {
+            if (maxBytes > 0) {
+                files.put(own.log(task, false), maxBytes);
+                files.put(own.log(task, true), maxBytes);
+            }
+        });
+        return files;
     }
 
     private TaskDirectories directories(AllocationRunner runner) {

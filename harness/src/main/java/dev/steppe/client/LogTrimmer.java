@@ -4,8 +4,6 @@ import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.LogFiles;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,6 +25,13 @@ final class LogTrimmer {
     private static final long FALLOCATE_MAX_S = 60;
     /** A hole is made when this part of what is kept has been written on top. */
     private static final int SPARE_PART = 10;
+
+    /** Checks which file it has opened, since a task that is root can put a link in its place at any moment. */
+    private static final String PUNCH_HOLE = """
+            exec 3< "$1"
+            [ "$(readlink /proc/self/fd/3)" = "$(readlink -f "${1%/*/*}")${1#"${1%/*/*}"}" ] || exit 1
+            exec fallocate --punch-hole --offset "$2" --length "$3" /proc/self/fd/3
+            """;
 
     private final ClientParts parts;
     private final Supplier<Map<Path, Long>> logs;
@@ -79,47 +84,49 @@ final class LogTrimmer {
         timer = found.isEmpty() ? null : parts.loop().after(againMs, this::look);
     }
 
+    /** Looks a last time at the files of an allocation that has ended. */
+    void finish(Map<Path, Long> ended) {
+        ended.forEach((file, maxBytes) -> trimmed(file, Math.max(BLOCK_BYTES, maxBytes), new Seen(0, 0, 0), 0));
+    }
+
     private Seen trimmed(Path file, long maxBytes, Seen before, long nowMs) {
-        try {
-            long lengthBytes = Files.size(file);
-            long oldBytes = (lengthBytes - maxBytes) / BLOCK_BYTES * BLOCK_BYTES;
-            if (oldBytes - before.freedBytes < maxBytes / SPARE_PART) {
-                return new Seen(lengthBytes, before.freedBytes, nowMs);
-            }
-            parts.workers().execute(() -> free(file, before.freedBytes, oldBytes));
-            return new Seen(lengthBytes, oldBytes, nowMs);
-        } catch (NoSuchFileException rotatedOrNotWritten) {
-            return before;
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, file + " cannot be read", e);
-            return before;
+        long lengthBytes = parts.machine().onHost(file.toFile()::length, 0L);
+        long oldBytes = (lengthBytes - maxBytes) / BLOCK_BYTES * BLOCK_BYTES;
+        if (oldBytes - before.freedBytes < maxBytes / SPARE_PART) {
+            return new Seen(lengthBytes, before.freedBytes, nowMs);
         }
+        parts.workers().execute(() -> free(file, before.freedBytes, oldBytes));
+        return new Seen(lengthBytes, oldBytes, nowMs);
     }
 
     /** Java cannot make holes. */
     private static void free(Path file, long fromBytes, long toBytes) {
         String[] command = {
-            "fallocate",
-            "--punch-hole",
-            "--offset",
+            "/bin/sh",
+            "-c",
+            PUNCH_HOLE,
+            "trim",
+            file.toAbsolutePath().toString(),
             "" + fromBytes,
-            "--length",
-            "" + (toBytes - fromBytes),
-            file.toString()
+            "" + (toBytes - fromBytes)
         };
         try {
-            LogFiles.open(file).close(); // fallocate follows links.
+            LogFiles.open(file).close();
             Process process = new ProcessBuilder(command)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             if (!process.waitFor(FALLOCATE_MAX_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                LOG.log(Level.WARNING, "{0} grows without limit: its file system cannot free a part of a file", file);
+                process.destroyForcibly();
+                LOG.log(
+                        Level.WARNING,
+                        "{0} grows without limit: fallocate is missing, or cannot free a part of it",
+                        file);
             }
         } catch (EscapingPathException e) {
             LOG.log(Level.WARNING, "{0} is not trimmed: its task has replaced it by a link", file);
         } catch (IOException e) {
-            LOG.log(Level.WARNING, file + " grows without limit: install util-linux for the program fallocate", e);
+            LOG.log(Level.WARNING, file + " cannot be trimmed", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

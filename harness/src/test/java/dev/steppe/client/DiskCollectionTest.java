@@ -55,7 +55,7 @@ final class DiskCollectionTest {
         try (ClientFixture fixture = open(100, 100, 1)) {
             AllocationId older = ended(fixture, "true");
             AllocationId newer = ended(fixture, "true");
-            fixture.awaitDeletion(older);
+            advanceUntilDeleted(fixture, 1_000, older);
             assertEquals(
                     Set.of(newer),
                     fixture.client().allocations().toCompletableFuture().get());

@@ -71,6 +71,19 @@ final class TaskLogTest {
     }
 
     @Test
+    void suchAFileIsTrimmedWhenItsAllocationEnds() throws Exception {
+        String logs = ", 'LogConfig': {'MaxFiles': 1, 'MaxFileSizeMB': 1}";
+        String script = "seq " + LINES + " >> $NOMAD_ALLOC_DIR/logs/main.stdout.0";
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(
+                    ClientFixture.job("batch", ClientFixture.script("main", script, logs)), "web", Held.NONE);
+            fixture.await(id, ClientStatus.COMPLETE);
+            Path file = fixture.directory(id).resolve("alloc/logs/main.stdout.0");
+            Eventually.value(() -> blocksBytes(file), usedBytes -> usedBytes <= 2 << 20);
+        }
+    }
+
+    @Test
     void nothingIsReadBeforeATaskWrites() throws Exception {
         TaskLog log = new TaskLog(directory.resolve("none"), 10);
         assertEquals(0, log.startOffset());

@@ -2,6 +2,7 @@ package dev.steppe.agent.dev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,9 +10,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.waiting.Eventually;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +31,14 @@ final class LocalClientTest {
                "Config": {"command": "sh", "args": ["-c", "echo $$ as $NOMAD_ALLOC_ID $WORD; exec sleep 600"]},
                "Templates": [{"DestPath": "secrets/env", "Envvars": true, "Splay": 0,
                 "EmbeddedTmpl": "WORD={{ with nomadVar `shared/words` }}{{ .word }}{{ end }}"}]}]}]}}
+            """;
+
+    private static final String COUNTING_JOB = """
+            {"Job": {"ID": "count", "Type": "batch", "TaskGroups": [{"Name": "app", "Tasks": [
+              {"Name": "main", "Driver": "raw_exec", "Resources": {"CPU": 20, "MemoryMB": 16},
+               "LogConfig": {"MaxFiles": 5, "MaxFileSizeMB": 1},
+               "Config": {"command": "sh", "args": ["-c",
+                "trap 'seq 2 400000; exit 0' USR1; echo 1; while :; do sleep 0.02; done"]}}]}]}}
             """;
 
     @TempDir
@@ -82,9 +96,36 @@ final class LocalClientTest {
             String restart = "/v1/client/allocation/" + id + "/restart";
             ApiClient.Reply refused = client.send("PUT", restart, "{\"TaskName\": \"other\"}");
             assertEquals("the allocation has no task \"other\"", refused.text().strip());
+            assertFollowedOverRotationsToTheEnd(client);
         }
         assertFalse(ProcessHandle.of(pid).isPresent(), "the task is still there");
         assertEquals(List.of(), halts.halts());
+    }
+
+    private static void assertFollowedOverRotationsToTheEnd(ApiClient client) throws Exception {
+        client.write("/v1/jobs", COUNTING_JOB);
+        String id = client.await(
+                        "/v1/job/count/allocations",
+                        rows -> rows.at("/0/ClientStatus").asText().equals("running"))
+                .at("/0/ID")
+                .asText();
+        awaitOutput(client, id, "1\n");
+        String logs = "/v1/client/fs/logs/" + id + "?task=main&type=stdout";
+        HttpRequest follow = HttpRequest.newBuilder(
+                        client.get(logs).response().uri().resolve(logs + "&follow=true&plain=true"))
+                .build();
+        try (Stream<String> lines =
+                HttpClient.newHttpClient().send(follow, BodyHandlers.ofLines()).body()) {
+            client.write("/v1/client/allocation/" + id + "/signal", "{\"Signal\": \"SIGUSR1\"}");
+            assertIterableEquals(
+                    IntStream.rangeClosed(1, 400_000)
+                            .mapToObj(Integer::toString)
+                            .toList(),
+                    lines.toList());
+        }
+        assertEquals(
+                "alloc/logs/main.stdout.2",
+                client.read(logs + "&origin=end&offset=7").path("File").asText());
     }
 
     private static String awaitOutput(ApiClient client, String id, String end) throws Exception {
