@@ -94,15 +94,15 @@ final class ServerProcess implements AutoCloseable {
 
     /** The only server of a region without nodes; returns when it leads. */
     static ServerProcess withoutNodes(Path program) throws IOException, InterruptedException {
-        return configured(program, server(program));
+        return leading(configured(program, server(program)));
     }
 
     /** The only server of a region, which is also its only client. */
     static ServerProcess withClient(Path program) throws IOException, InterruptedException {
-        return configured(program, server(program) + client(program, ""));
+        return leading(configured(program, server(program) + client(program, "")));
     }
 
-    /** An agent that is only a client; returns when it reaches the leader. */
+    /** An agent that is only a client; returns at once. */
     static ServerProcess clientOf(ServerProcess server, Path program) throws IOException, InterruptedException {
         return configured(program, client(program, "\"127.0.0.1:" + (server.port + 1) + "\""));
     }
@@ -132,7 +132,7 @@ final class ServerProcess implements AutoCloseable {
                 """, directory.resolve("data"), port, port + 1, port + 2);
         Path config = Files.writeString(
                 directory.resolve("agent.hcl"), settings + roles + (program.endsWith("nomad") ? NOMAD_AGENT : ""));
-        return start(directory, port, command(program, "agent", "--config", config.toString()));
+        return new ServerProcess(directory, port, command(program, "agent", "--config", config.toString()));
     }
 
     /** A development agent of Steppe, whose simulated nodes run each allocation to its end. */
@@ -141,7 +141,7 @@ final class ServerProcess implements AutoCloseable {
         int port = freePort();
         List<String> command = command(program, "agent", "--dev", "--no-client", "--nodes=" + nodeCount);
         command.addAll(List.of("--http=" + port, "--dir=" + directory.resolve("data")));
-        return start(directory, port, command);
+        return leading(new ServerProcess(directory, port, command));
     }
 
     private static List<String> command(Path program, String... arguments) {
@@ -174,9 +174,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private static ServerProcess start(Path directory, int port, List<String> command)
-            throws IOException, InterruptedException {
-        ServerProcess server = new ServerProcess(directory, port, command);
+    private static ServerProcess leading(ServerProcess server) throws IOException, InterruptedException {
         try {
             server.awaitLeader();
             return server;
