@@ -15,7 +15,7 @@ public enum LoadProfile {
     /** Children of one parameterized job, each with meta of its own, as fast as they are accepted. */
     DISPATCH(5_000, 100_000, 1),
     /** Jobs end one at a time on a full fleet with a queue. */
-    BACKLOG(1_000, 2_000, 1),
+    BACKLOG(250, 2_000, 1),
     /** Allocations of services become healthy one at a time, while many deployments are open. */
     SERVICES(1_000, 2_000, 10);
 

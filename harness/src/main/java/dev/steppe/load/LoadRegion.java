@@ -251,21 +251,21 @@ final class LoadRegion implements AutoCloseable {
         await(() -> done.test(view()), what);
     }
 
-    /** Waits for {@code done}; fails if a request is refused, or no allocation is placed for too long. */
+    /** Waits for {@code done}; fails if a request is refused, or the log does not grow for too long. */
     void await(BooleanSupplier done, String what) throws OperatingFault {
         long startNs = nowNs();
         long progressNs = startNs;
-        long placedCount = placedCount();
+        long seenIndex = view().index();
         while (!done.getAsBoolean()) {
             checkClients(what);
             long nowNs = nowNs();
-            if (placedCount() != placedCount) {
-                placedCount = placedCount();
+            if (view().index() != seenIndex) {
+                seenIndex = view().index();
                 progressNs = nowNs;
             }
             if (nowNs - progressNs > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS)) {
                 throw new OperatingFault("waited " + TIMEOUT_MS / 1_000 + " s in vain for " + what + ", with "
-                        + placedCount + " allocations placed: run it with fewer --jobs, or on a quieter machine");
+                        + placedCount() + " allocations placed: run it with fewer --jobs, or on a quieter machine");
             }
             poll.run();
             if (options.servers().layout() != ThreadLayout.INVOKED) {

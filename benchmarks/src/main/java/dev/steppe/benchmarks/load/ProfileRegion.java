@@ -19,7 +19,6 @@ import java.util.stream.Stream;
  * leader's figures hold no polling. Owned by one thread.
  */
 final class ProfileRegion implements AutoCloseable {
-    private static final int NODE_COUNT = 250;
     private static final long SEED = 1;
 
     private final Path directory;
@@ -33,7 +32,7 @@ final class ProfileRegion implements AutoCloseable {
         directory = Files.createTempDirectory("steppe-benchmark-");
         LoadOptions options = new LoadOptions(
                 profile.text(),
-                profile == LoadProfile.BACKLOG ? NODE_COUNT : profile.nodes(),
+                profile.nodes(),
                 roundCount,
                 profile.count(),
                 profile == LoadProfile.SINGLE ? new Pace.Closed(1) : new Pace.AsAccepted(),

@@ -26,10 +26,10 @@ final class HeldReads {
     private final ScheduledExecutorService executor;
     private final AtomicInteger freeCount;
     private final Consumer<List<HeldRead>> wake;
-    /** By what must change, and by the key of the request. */
-    private final Map<Interest, Map<String, Group>> groups = new LinkedHashMap<>();
-
-    private int rowReadCount;
+    /** Reads of whole tables, by what must change, and by the key of the request. */
+    private final Map<Interest, Map<String, Group>> ofTables = new LinkedHashMap<>();
+    /** The same for reads of single rows; a new state costs only those whose rows it changed. */
+    private final Map<Interest, Map<String, Group>> ofRows = new LinkedHashMap<>();
 
     /**
      * No reads yet.
@@ -84,10 +84,6 @@ final class HeldReads {
         void answer() {
             answer.run();
         }
-
-        private boolean isOfRows() {
-            return !(interest instanceof Tables);
-        }
     }
 
     /** Equal reads, which may have seen different indexes. */
@@ -140,10 +136,10 @@ final class HeldReads {
             return null;
         }
         executor.execute(() -> {
-            groups.computeIfAbsent(held.interest, unused -> new HashMap<>())
+            groupsOf(held)
+                    .computeIfAbsent(held.interest, unused -> new HashMap<>())
                     .computeIfAbsent(held.key, unused -> new Group())
                     .add(held);
-            rowReadCount += held.isOfRows() ? 1 : 0;
             if (index(held, newest.get()) > held.after) { // It changed before the read was in the list.
                 finish(held, true);
             } else {
@@ -153,19 +149,25 @@ final class HeldReads {
         return () -> executor.execute(() -> finish(held, false));
     }
 
+    private Map<Interest, Map<String, Group>> groupsOf(HeldRead held) {
+        return held.interest instanceof Tables ? ofTables : ofRows;
+    }
+
     /** Whether any read depends on single rows. */
     boolean hasRowReads() {
-        return rowReadCount > 0;
+        return !ofRows.isEmpty();
     }
 
     /** There is a new state; {@code touched} are the rows that changed, null if any may have. */
     void onState(RegionState state, @Nullable Set<Interest> touched) {
         List<HeldRead> answered = new ArrayList<>();
-        groups.forEach((interest, byKey) -> {
-            if (touched == null || interest instanceof Tables || touched.contains(interest)) {
-                byKey.values().forEach(group -> group.collect(state, answered));
-            }
-        });
+        Consumer<Map<String, Group>> collect = byKey -> byKey.values().forEach(group -> group.collect(state, answered));
+        ofTables.values().forEach(collect);
+        if (touched == null) {
+            ofRows.values().forEach(collect);
+        } else {
+            touched.forEach(interest -> collect.accept(ofRows.getOrDefault(interest, Map.of())));
+        }
         if (!answered.isEmpty()) {
             answered.forEach(this::remove);
             wake.accept(answered);
@@ -183,7 +185,7 @@ final class HeldReads {
 
     private void remove(HeldRead held) {
         held.isOver = true;
-        Map<String, Group> byKey = groups.getOrDefault(held.interest, Map.of());
+        Map<String, Group> byKey = groupsOf(held).getOrDefault(held.interest, Map.of());
         Group group = byKey.get(held.key);
         if (group != null) {
             group.reads.remove(held);
@@ -191,10 +193,9 @@ final class HeldReads {
                 byKey.remove(held.key);
             }
             if (byKey.isEmpty()) {
-                groups.remove(held.interest);
+                groupsOf(held).remove(held.interest);
             }
         }
-        rowReadCount -= held.isOfRows() ? 1 : 0;
         freeCount.incrementAndGet();
         if (held.end != null) {
             held.end.cancel(false);

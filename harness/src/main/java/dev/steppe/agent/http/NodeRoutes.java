@@ -148,15 +148,10 @@ final class NodeRoutes {
             return Found.of(state, JsonNodeFactory.instance::arrayNode, Table.ALLOCATIONS);
         }
         String nodeId = node.node().id();
-        List<Allocation> rows = new ArrayList<>();
-        StateContent content = state.view().content();
+        List<Allocation> rows = call.region().feed().allocationsOn(nodeId, state);
         long index = node.createIndex();
-        for (int at = content.allocationFrom(0); at != StateContent.NONE; at = content.allocationFrom(at + 1)) {
-            Allocation row = content.allocationAt(at);
-            if (row.nodeId().equals(nodeId)) {
-                rows.add(row);
-                index = Math.max(index, ReportedTasks.modifyIndex(state.view(), row));
-            }
+        for (Allocation row : rows) {
+            index = Math.max(index, ReportedTasks.modifyIndex(state.view(), row));
         }
         return Found.ofNode(nodeId, index, () -> {
             AllocationWriter writer = new AllocationWriter(state.rows());
@@ -177,12 +172,12 @@ final class NodeRoutes {
             ObjectNode node = JsonNodeFactory.instance.objectNode();
             ArrayNode evaluations = node.putArray("EvalIDs");
             StateContent content = done.state().view().content();
-            for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
-                if (content.evaluationAt(at).createIndex() == done.index()) {
-                    evaluations.add(call.region()
-                            .ids()
-                            .evaluationText(content.evaluationAt(at).id()));
-                }
+            int at = NewRows.firstEvaluationAfter(content, done.index() - 1);
+            while (at != StateContent.NONE && content.evaluationAt(at).createIndex() == done.index()) {
+                evaluations.add(call.region()
+                        .ids()
+                        .evaluationText(content.evaluationAt(at).id()));
+                at = content.evaluationFrom(at + 1);
             }
             node.put("EvalCreateIndex", evaluations.isEmpty() ? 0 : done.index());
             node.put("NodeModifyIndex", done.index());

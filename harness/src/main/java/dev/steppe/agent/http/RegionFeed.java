@@ -50,6 +50,7 @@ final class RegionFeed {
     private final List<Consumer<StateView>> followers = new ArrayList<>();
     private final Queue<Awaited> awaited = new ConcurrentLinkedQueue<>();
     private final AtomicLong writtenIndex = new AtomicLong();
+    private final NodeAllocations nodeAllocations = new NodeAllocations();
     private volatile RegionState state;
 
     private record Awaited(long index, Consumer<RegionState> action) {}
@@ -70,6 +71,11 @@ final class RegionFeed {
     /** The newest state that readers may see. */
     RegionState state() {
         return state;
+    }
+
+    /** The allocations of a node in one of the feed's states, ended ones included. Any thread. */
+    List<Allocation> allocationsOn(String nodeId, RegionState shown) {
+        return nodeAllocations.on(nodeId, shown.view());
     }
 
     /** The newest entry that somebody has written here and may expect to read. Any thread. */
