@@ -86,10 +86,16 @@ public final class NodeWriter {
                 .forEach((name, isHealthy) -> drivers.putObject(name)
                         .put("Detected", true)
                         .put("Healthy", isHealthy)
-                        .put("HealthDescription", isHealthy ? "Healthy" : "Unhealthy"));
+                        .put("HealthDescription", description(row, name, isHealthy)));
         lastDrain(node, row.drains());
         node.put("CreateIndex", row.createIndex());
         node.put("ModifyIndex", row.modifyIndex());
+    }
+
+    private static String description(NodeRow row, String driver, boolean isHealthy) {
+        return row.node()
+                .attributes()
+                .getOrDefault("unique.driver." + driver + ".description", isHealthy ? "Healthy" : "Unhealthy");
     }
 
     private void lastDrain(ObjectNode node, Drains drains) {

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 
 /** Describes this machine as a node. Blocks, for some hundred milliseconds if there are GPUs. */
 public final class NodeFingerprint {
+    private static final int DESCRIPTION_MAX = 500;
     private static final long MIB = 1 << 20;
     private static final String GPU_PROGRAM = "nvidia-smi";
 
@@ -92,6 +93,12 @@ public final class NodeFingerprint {
             if (status.detected()) {
                 attributes.putAll(status.attributes());
                 health.put(name, status.healthy());
+                String description = status.description();
+                if (!description.isEmpty()) {
+                    attributes.put(
+                            "unique.driver." + name + ".description",
+                            description.substring(0, Math.min(description.length(), DESCRIPTION_MAX)));
+                }
             }
         });
         attributes.putAll(declared.attributes());

@@ -52,6 +52,7 @@ final class NodeFingerprintTest {
         assertEquals(List.of(0, 1, 2, 6), node.equipment().cores().ids());
         assertEquals(4 * 2_400 - 600, node.capacity().cpuMhz());
         assertTrue(node.capacity().memoryMb() > 100 && node.capacity().diskMb() > 0, node.toString());
+        assertEquals("broken", node.attributes().get("unique.driver.ill.description"));
         assertEquals("Fast 9000", node.attributes().get("cpu.modelname"));
         assertEquals("debian", node.attributes().get("os.name"));
         assertEquals("of the operator", node.attributes().get("os.version"));
