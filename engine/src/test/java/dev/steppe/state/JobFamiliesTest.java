@@ -1,7 +1,6 @@
 package dev.steppe.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.job.Job;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
@@ -70,17 +70,23 @@ final class JobFamiliesTest {
     }
 
     @Test
-    void sharesTheTemplateOfLoadedJobsWithTheirOwnMetaPayloadAndLineage() {
-        LoadedTemplates templates = new LoadedTemplates();
-        Job first = templates.shared(StateSamples.job("first", 1, 100));
+    void restoresJobsWithTheirOwnMetaPayloadAndLineageAsOneTemplate() throws Exception {
         Job child = StateSamples.job("child", 1, 100).toBuilder()
                 .meta(new TreeMap<>(Map.of("item", "7")))
                 .opaque(Opaque.of("{\"Payload\":\"eA==\"}"))
                 .lineage(new Lineage(null, null, "first", true))
                 .build();
-        assertEquals(child, templates.shared(child));
-        assertTrue(templates.shared(child).hasTemplateOf(first));
-        Job larger = StateSamples.job("larger", 2, 100);
-        assertSame(larger, templates.shared(larger));
+        List<Job> jobs = List.of(StateSamples.job("first", 1, 100), child, StateSamples.job("larger", 2, 100));
+        StateStore store = new StateStore();
+        jobs.forEach(job -> store.tx().putJob(StateSamples.version(job, 0, 1)));
+        byte[] image = ImageBytes.of(new StateImage(store.commit(1, 1)));
+        StateTx state = new StateImageReader(ImageBytes.source(image, image.length))
+                .read()
+                .tx();
+        List<Job> restored = jobs.stream()
+                .map(job -> Objects.requireNonNull(state.job(job.key())).spec())
+                .toList();
+        assertEquals(jobs, restored);
+        assertTrue(restored.get(1).hasTemplateOf(restored.get(0)));
     }
 }

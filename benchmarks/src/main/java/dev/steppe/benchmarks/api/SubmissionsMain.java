@@ -28,10 +28,11 @@ import java.util.stream.Stream;
  */
 public final class SubmissionsMain {
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(Integer.getInteger("seconds", 10));
-    private static final int JOB_COUNT = Integer.getInteger("jobs", 20_000);
+    private static final int JOB_COUNT = Integer.getInteger("jobs", 50_000);
     private static final int RATE_CONNECTIONS = 64;
     private static final int COST_CONNECTIONS = 32;
     private static final int NODE_COUNT = 2_000;
+    private static final long SETTLED_MS = 500;
 
     /** Parts of the names of threads that belong to the simulated nodes, or to the measurement. */
     private static final List<String> FOREIGN_THREADS = List.of("nodes", "client", "RMI", "JMX", "Attach");
@@ -122,13 +123,13 @@ public final class SubmissionsMain {
         }
     }
 
-    /** Submits jobs, and returns the index after which no allocation has changed for a second. */
+    /** Submits jobs, and returns the index after which no allocation has changed for a while. */
     private static long runToEnd(ServerProcess server, SubmissionLoop loop) throws IOException, InterruptedException {
         loop.run(COST_CONNECTIONS, JOB_COUNT, Long.MAX_VALUE);
         long index = -1;
         for (long next = 0; next > index; ) {
             index = next;
-            Thread.sleep(TimeUnit.SECONDS.toMillis(1));
+            Thread.sleep(SETTLED_MS);
             next = server.calls().get("/v1/allocations?prefix=00000000").index();
         }
         return index;

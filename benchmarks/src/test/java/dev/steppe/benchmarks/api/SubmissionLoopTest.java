@@ -1,0 +1,35 @@
+package dev.steppe.benchmarks.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.steppe.agent.dev.DevAgent;
+import dev.steppe.agent.dev.DevOptions;
+import dev.steppe.server.ServerWorld;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SubmissionLoopTest {
+    @Test
+    void countsOnlyJobsThatTheServerHasAccepted(@TempDir Path directory) throws Exception {
+        DevOptions options = new DevOptions(List.of("global"), false, 2, 0, directory);
+        try (DevAgent agent = DevAgent.start(options, ServerWorld.real())) {
+            AgentCalls calls = new AgentCalls(agent.addresses().get("global"));
+            SubmissionLoop orphans = new SubmissionLoop(calls.address(), SubmissionKind.DISPATCH);
+            assertThrows(IOException.class, () -> orphans.run(1, 1, Long.MAX_VALUE));
+            calls.put("/v1/jobs", SubmissionKind.parent());
+            for (SubmissionKind kind : SubmissionKind.values()) {
+                assertEquals(
+                        10,
+                        new SubmissionLoop(calls.address(), kind)
+                                .run(4, 10, Long.MAX_VALUE)
+                                .jobCount());
+            }
+            // The three kinds of submissions use the same ten ids.
+            assertEquals(1 + 10 + 10, calls.get("/v1/jobs").text().split("\"JobSummary\"", -1).length - 1);
+        }
+    }
+}
