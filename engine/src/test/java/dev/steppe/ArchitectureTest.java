@@ -37,6 +37,7 @@ final class ArchitectureTest {
                     model.config     | DETERMINISTIC | model.job
                     model.node       | DETERMINISTIC | model.job
                     model.placement  | DETERMINISTIC | model.job model.job.policy model.job.need model.node
+                    model.quota      | DETERMINISTIC | model.placement
                     model.retention  | DETERMINISTIC | model.placement
                     model.rollout    | DETERMINISTIC | model.job model.placement
                     model.refusal    | DETERMINISTIC | model.job model.placement
@@ -53,7 +54,7 @@ final class ArchitectureTest {
                     state.proposal   | DETERMINISTIC | model.* state
                     feasible         | DETERMINISTIC | model.* capacity state state.proposal state.table
                     reconcile        | DETERMINISTIC | model.*
-                    verify           | DETERMINISTIC | model.* capacity feasible reconcile state state.proposal
+                    verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
                     applier          | DETERMINISTIC | model.* command state verify
                     fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state verify
                     archive          | IO            | codec fsm model.placement model.retention raft.api.machine runtime
@@ -63,7 +64,7 @@ final class ArchitectureTest {
                     rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
                     rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
                     rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal
-                    planner          | DETERMINISTIC | model.* capacity feasible rank rank.preempt rank.score reconcile state state.proposal state.table
+                    planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
                     queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
                     region.spi       | API           | model.job model.rollout
                     region           | DETERMINISTIC | codec command deadline model.config model.job model.rollout region.spi state

@@ -13,6 +13,8 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.quota.QuotaStatus;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.Member;
 import java.time.Duration;
@@ -222,6 +224,34 @@ public interface Engine extends AutoCloseable {
      */
     default CompletableFuture<EngineAnswer> setWeight(String namespace, int weight) {
         return notSupported();
+    }
+
+    /**
+     * Creates or changes a quota of this region ({@code engine/docs/quotas.md}). A lower limit stops nothing that runs.
+     *
+     * @param name 1 to 128 letters, digits, dashes or underscores
+     */
+    default CompletableFuture<EngineAnswer> putQuota(String name, QuotaLimit limit) {
+        return notSupported();
+    }
+
+    /** Deletes a quota. Refused while a namespace has it. */
+    default CompletableFuture<EngineAnswer> deleteQuota(String name) {
+        return notSupported();
+    }
+
+    /**
+     * Gives a namespace a quota, which it shares with all others that have it. Refused if the quota does not exist.
+     *
+     * @param quota null = none
+     */
+    default CompletableFuture<EngineAnswer> assignQuota(String namespace, @Nullable String quota) {
+        return notSupported();
+    }
+
+    /** The quotas in the newest state with their use, ordered by name. */
+    default List<QuotaStatus> quotas() {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
 
     /**

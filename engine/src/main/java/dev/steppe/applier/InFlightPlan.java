@@ -1,7 +1,9 @@
 package dev.steppe.applier;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.verify.PlanVerdict;
 import java.util.List;
 import java.util.Set;
@@ -85,6 +87,19 @@ final class InFlightPlan {
 
     List<PlacedAllocation> placements() {
         return placements;
+    }
+
+    /** What the plan adds to the usage of its own namespace; negative where it stops more than it places. */
+    Usage usage() {
+        Usage sum = Usage.NONE;
+        for (PlacedAllocation placed : placements) {
+            sum = sum.plus(placed.usage());
+        }
+        for (StoppedAllocation stopped : endings) {
+            Allocation row = stopped.row();
+            sum = row.slot().job().namespace().equals(plan.job().namespace()) ? sum.minus(Usage.of(row)) : sum;
+        }
+        return sum;
     }
 
     /** Marks the effects as removed from the overlay; false if they were removed before. */

@@ -6,10 +6,12 @@ import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
@@ -17,6 +19,7 @@ import dev.steppe.state.VerifyView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,7 @@ final class OverlayView implements VerifyView {
     private StateView base;
     private final Map<JobKey, Integer> jobs = new HashMap<>(); // only for lookup, never iterated
     private final Map<AllocationId, Allocation> ended = new HashMap<>(); // only for lookup, never iterated
+    private final Map<InFlightPlan, Usage> quotaTaken = new LinkedHashMap<>(); // by plans of namespaces with a quota
     private @Nullable PlacedAllocation[] lastPlaced = new PlacedAllocation[0]; // by node
     private int[] freedCpuMhz = new int[0];
     private int[] freedMemoryMb = new int[0];
@@ -83,6 +87,7 @@ final class OverlayView implements VerifyView {
     void clear() {
         jobs.clear();
         ended.clear();
+        quotaTaken.clear();
         Arrays.fill(lastPlaced, null);
         Arrays.fill(freedCpuMhz, 0);
         Arrays.fill(freedMemoryMb, 0);
@@ -90,6 +95,11 @@ final class OverlayView implements VerifyView {
     }
 
     private void applyEffects(InFlightPlan plan, int sign) {
+        if (sign > 0 && base.quotaOf(plan.plan().job().namespace()) != null) {
+            quotaTaken.put(plan, plan.usage());
+        } else if (!quotaTaken.isEmpty()) {
+            quotaTaken.remove(plan);
+        }
         for (StoppedAllocation stoppedAllocation : plan.endings()) {
             free(stoppedAllocation.nodeOrdinal(), stoppedAllocation.row().resources(), sign);
             if (sign > 0) {
@@ -216,6 +226,27 @@ final class OverlayView implements VerifyView {
             }
         }
         return shuttingDown;
+    }
+
+    @Override
+    public @Nullable String quotaOf(String namespace) {
+        return base.quotaOf(namespace);
+    }
+
+    @Override
+    public Usage quotaUsage(String quota) {
+        Usage used = base.quotaUsage(quota);
+        for (Map.Entry<InFlightPlan, Usage> taken : quotaTaken.entrySet()) {
+            if (quota.equals(base.quotaOf(taken.getKey().plan().job().namespace()))) {
+                used = used.plus(taken.getValue());
+            }
+        }
+        return used;
+    }
+
+    @Override
+    public @Nullable KeyValue keyValue(String key) {
+        return base.keyValue(key);
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Usage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,10 @@ final class PlacedAllocation {
 
     Resources amount() {
         return amount;
+    }
+
+    Usage usage() {
+        return Usage.of(amount, place.held());
     }
 
     /** The allocation, under an id above all existing ones. Created on demand, as it is rarely needed. */

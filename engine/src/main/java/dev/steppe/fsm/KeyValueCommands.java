@@ -56,6 +56,9 @@ final class KeyValueCommands {
                 return new CommandOutcome.ConditionFailed(entry.index(), write.key(), modifyIndex);
             }
             Refusal refusal = isStrict ? Namespaces.check(entry.state(), write) : null;
+            if (refusal == null && entry.state().follows(ApplyRule.QUOTAS_LIMIT_NAMESPACES)) {
+                refusal = Quotas.check(entry.state(), write);
+            }
             if (refusal != null) {
                 return entry.refused(refusal);
             }

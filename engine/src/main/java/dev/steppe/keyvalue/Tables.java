@@ -54,6 +54,8 @@ public final class Tables {
             QueueSettings.OF_REGION,
             QueueSettings.OF_POOLS,
             QueueSettings.WEIGHTS,
+            Quota.TABLE,
+            Quota.ASSIGNMENTS,
             SERVER_ADDRESSES,
             TASK_STATES);
 

@@ -2,6 +2,8 @@ package dev.steppe.planner;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Usage;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,7 @@ public final class Claims {
     private final long nowMs;
     private final @Nullable NodeClaim[] byOrdinal;
     private final boolean hasShares;
+    private final List<QuotaGrant> quotaGrants;
 
     /**
      * Claims in the view at {@code viewIndex}, at log time {@code nowMs}.
@@ -24,6 +27,17 @@ public final class Claims {
      * @param hasShares whether namespaces have weights: a job then gets no more than its grants, however old it is
      */
     public Claims(long viewIndex, long nowMs, @Nullable NodeClaim[] byOrdinal, boolean hasShares) {
+        this(viewIndex, nowMs, byOrdinal, hasShares, List.of());
+    }
+
+    /** The same with the parts of quotas that belong to the granted nodes. */
+    public Claims(
+            long viewIndex,
+            long nowMs,
+            @Nullable NodeClaim[] byOrdinal,
+            boolean hasShares,
+            List<QuotaGrant> quotaGrants) {
+        this.quotaGrants = quotaGrants;
         this.viewIndex = viewIndex;
         this.nowMs = nowMs;
         this.byOrdinal = byOrdinal;
@@ -45,6 +59,19 @@ public final class Claims {
     /** The claims on the node; null if there are none. */
     public @Nullable NodeClaim on(int ordinal) {
         return ordinal < byOrdinal.length ? byOrdinal[ordinal] : null;
+    }
+
+    /** What the quota has granted to the jobs ahead of {@code job}, which is at {@code position}. */
+    public Usage grantedBefore(String quota, JobKey job, QueuePosition position) {
+        Usage sum = Usage.NONE;
+        for (QuotaGrant grant : quotaGrants) {
+            if (grant.quota().equals(quota)
+                    && grant.position().isBefore(position)
+                    && !grant.job().equals(job)) {
+                sum = sum.plus(grant.amounts());
+            }
+        }
+        return sum;
     }
 
     boolean isEmpty() {

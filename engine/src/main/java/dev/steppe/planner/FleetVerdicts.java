@@ -6,6 +6,7 @@ import dev.steppe.feasible.FleetFeasibility;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Shortages;
 import dev.steppe.rank.Wish;
@@ -130,8 +131,11 @@ final class FleetVerdicts {
     }
 
     /** The verdicts as counts, for {@code unplacedCount} allocations. */
-    GroupFailure failure(int unplacedCount) {
-        SortedMap<String, Integer> exhaustedBy = shortages.counts();
+    GroupFailure failure(int unplacedCount, @Nullable QuotaShortage quotaShortage) {
+        SortedMap<String, Integer> exhaustedBy = new TreeMap<>(shortages.counts());
+        if (quotaShortage != null) {
+            exhaustedBy.put(quotaShortage.reason(), 0);
+        }
         return new GroupFailure(
                 groupContext.group().name(),
                 unplacedCount,

@@ -14,23 +14,31 @@ import org.jspecify.annotations.Nullable;
  *
  * @param config the region's configuration with the overrides of the job's pool
  * @param claims null if no node is claimed
+ * @param quota null if the namespace has none
  */
 record GroupContext(
         JobVersion version,
         TaskGroup group,
         SchedulerConfig config,
         GroupFeasibility feasibility,
-        @Nullable ClaimFilter claims)
+        @Nullable ClaimFilter claims,
+        @Nullable QuotaFilter quota)
         implements NodeFilter {
-    /** Accepts the feasible nodes that no job ahead in the queue claims. */
+    /** Accepts the feasible nodes that no job ahead in the queue claims, and whose parts the quota allows. */
     @Override
     public boolean admits(int ordinal, int nodeClass) {
-        return feasibility.admits(ordinal, nodeClass) && claimOn(ordinal) == null;
+        return feasibility.admits(ordinal, nodeClass)
+                && claimOn(ordinal) == null
+                && (quota == null || quota.shortageOn(ordinal) == null);
     }
 
     @Override
     public int nextClass(int nodeClass) {
         return feasibility.nextClass(nodeClass);
+    }
+
+    GroupContext withoutQuota() {
+        return quota == null ? this : new GroupContext(version, group, config, feasibility, claims, null);
     }
 
     /** Why the queue keeps the group from the node; null if it does not. */

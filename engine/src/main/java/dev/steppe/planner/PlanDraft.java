@@ -10,6 +10,9 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
+import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
@@ -43,6 +46,7 @@ final class PlanDraft {
     private final SortedMap<String, Integer> preemptions = new TreeMap<>();
     private final SortedMap<String, FleetVerdicts> failures = new TreeMap<>();
     private final SortedMap<String, GroupContext> failedTerms = new TreeMap<>();
+    private final SortedMap<String, QuotaShortage> quotaShortages = new TreeMap<>();
     private final SortedMap<String, Integer> expected = new TreeMap<>();
     /** By group; never iterated. */
     private final Map<String, Set<Long>> failedVersions = new HashMap<>();
@@ -75,11 +79,14 @@ final class PlanDraft {
         this.isGuess = isGuess;
     }
 
-    /** Adds the stops, which must come first, and frees their resources. */
-    void stop(List<Plan.Stop> wanted) {
+    /** Adds the stops, which must come first, and frees their resources and their part of the quota. */
+    void stop(List<Plan.Stop> wanted, @Nullable QuotaBudget quota) {
         for (Plan.Stop stop : fitting(wanted, limits.rowsMax())) {
             stops.add(stop);
             free(stop.id());
+            if (quota != null) {
+                quota.release(usageOf(stop));
+            }
         }
     }
 
@@ -128,7 +135,7 @@ final class PlanDraft {
 
     private boolean place(Placement wanted) {
         boolean isAnywhere = wanted.onlyNodeId().isEmpty();
-        if (isAnywhere && failures.containsKey(wanted.group()) && !isOtherVersion(wanted)) {
+        if (isAnywhere && failures.containsKey(wanted.group()) && !isOtherVersion(wanted) && !releasesQuota(wanted)) {
             // If one allocation finds no node, its siblings of the same version are not tried.
             countUnplaced(wanted);
             return false;
@@ -144,7 +151,9 @@ final class PlanDraft {
             claims.replace(freed != null && isNoLarger ? proposal.view().node(freed.nodeId()) : null);
         }
         Wish request = now.request(wanted.ordinal(), where(wanted, now), false, wanted.canary());
-        PlacementChoice placementChoice = choose(request, now);
+        QuotaFilter quota = now.quota();
+        PlacementChoice placementChoice =
+                quota == null ? choose(request, now) : chooseWithin(quota, wanted, request, now);
         if (placementChoice == null) {
             fail(wanted, now, request);
             if (freed != null) {
@@ -167,6 +176,58 @@ final class PlanDraft {
             claims.placed(placementChoice.node().ordinal());
         }
         return true;
+    }
+
+    /** Chooses a node and charges the quota, or notes the limit that is in the way. */
+    private @Nullable PlacementChoice chooseWithin(
+            QuotaFilter quota, Placement wanted, Wish request, GroupContext now) {
+        QuotaBudget budget = quota.budget();
+        Usage released = usageOf(wanted.stop());
+        budget.release(released);
+        QuotaShortage shortage = quota.shortage();
+        if (shortage == null) {
+            PlacementChoice choice = chooseByParts(quota, request, now);
+            Usage needed = choice == null ? Usage.NONE : Usage.of(choice.resources(), choice.held());
+            shortage = budget.shortage(needed);
+            if (choice != null && shortage == null) {
+                budget.take(needed);
+                return choice;
+            }
+        }
+        budget.take(released);
+        if (shortage != null) {
+            quotaShortages.putIfAbsent(wanted.group(), shortage);
+        }
+        return null;
+    }
+
+    /** Prefers a node whose cores and devices the quota allows; any other shows which limit is in the way. */
+    private @Nullable PlacementChoice chooseByParts(QuotaFilter quota, Wish request, GroupContext now) {
+        if (!quota.usage().dependsOnNode()) {
+            return choose(request, now);
+        }
+        search.forgetRefusals();
+        PlacementChoice choice = choose(request, now);
+        if (choice != null) {
+            return choice;
+        }
+        search.forgetRefusals();
+        return choose(request, now.withoutQuota());
+    }
+
+    /** Whether the allocation replaces another, and may so fit into a quota that has no room for its siblings. */
+    private boolean releasesQuota(Placement wanted) {
+        return wanted.stop() != null && lacksQuota(wanted.group());
+    }
+
+    /** Whether an allocation of the group exceeded the quota. */
+    boolean lacksQuota(String group) {
+        return quotaShortages.containsKey(group);
+    }
+
+    private Usage usageOf(Plan.@Nullable Stop stop) {
+        Allocation stopped = stop == null ? null : proposal.view().allocation(stop.id());
+        return stopped == null || stopped.isTerminal() ? Usage.NONE : Usage.of(stopped);
     }
 
     /** Takes free capacity if there is any, then that of jobs behind in the queue, and only then preempts. */
@@ -389,8 +450,9 @@ final class PlanDraft {
             return List.of();
         }
         List<GroupFailure> all = new ArrayList<>();
-        failures.forEach((group, verdicts) ->
-                all.add(verdicts.failure(Math.max(unplaced.getOrDefault(group, 0), expected.getOrDefault(group, 0)))));
+        failures.forEach((group, verdicts) -> all.add(verdicts.failure(
+                Math.max(unplaced.getOrDefault(group, 0), expected.getOrDefault(group, 0)),
+                quotaShortages.get(group))));
         return all;
     }
 

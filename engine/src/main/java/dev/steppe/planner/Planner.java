@@ -1,8 +1,11 @@
 package dev.steppe.planner;
 
+import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -13,6 +16,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.planner.Explanation.Counts;
@@ -89,7 +93,7 @@ public final class Planner {
     /** The same for a job at {@code position} of the queue, which keeps off the nodes that jobs ahead of it claim. */
     PlanAttempt attempt(Evaluation evaluation, StateView view, Claims claims, QueuePosition position) {
         Attempt attempt = new Attempt(evaluation, proposalOn(view));
-        attempt.claims = ClaimFilter.of(claims, view.job(evaluation.job()), position);
+        attempt.yieldTo(claims, view.job(evaluation.job()), position);
         return attempt.answer();
     }
 
@@ -192,7 +196,7 @@ public final class Planner {
             Evaluation evaluation, StateView view, JobVersion submitted, Claims claims, QueuePosition position) {
         Attempt attempt = new Attempt(evaluation, proposalOn(view));
         attempt.submitted = submitted;
-        attempt.claims = ClaimFilter.of(claims, submitted, position);
+        attempt.yieldTo(claims, submitted, position);
         return attempt.explanation();
     }
 
@@ -208,12 +212,23 @@ public final class Planner {
         private boolean explains; // whether to collect the verdicts of the nodes as well
         private @Nullable JobVersion submitted; // takes the place of the current version
         private @Nullable ClaimFilter claims;
+        private @Nullable QuotaBudget quota;
 
         /** {@code proposal}: the state that the search uses. */
         private Attempt(Evaluation evaluation, ProposedState proposal) {
             this.evaluation = evaluation;
             this.proposal = proposal;
             view = proposal.view();
+            QuotaBudget budget = Quota.budgetOf(view, evaluation.job().namespace());
+            quota = budget == null ? null : budget.after(inFlight.usageUnder(budget.quota(), view));
+        }
+
+        /** Leaves to the jobs ahead in the queue their nodes and their part of the quota. */
+        private void yieldTo(Claims all, @Nullable JobVersion job, QueuePosition position) {
+            claims = ClaimFilter.of(all, job, position);
+            if (quota != null) {
+                quota = quota.after(all.grantedBefore(quota.quota(), evaluation.job(), position));
+            }
         }
 
         private Explanation explanation() {
@@ -291,7 +306,7 @@ public final class Planner {
                     : new PlanLimits(config.rowsMax(), bytesMax);
             PlanDraft draft =
                     new PlanDraft(proposal, search, this::terms, limits, !explains && inFlight.rowCount() > 0);
-            draft.stop(wanted.stops());
+            draft.stop(wanted.stops(), quota);
             List<Plan.InPlace> updates = draft.update(wanted.updates());
             List<Plan.Mark> marks = draft.mark(wanted.marks());
             if (explains && job != null) {
@@ -425,7 +440,7 @@ public final class Planner {
                         .filter(verdict -> verdict.reasons().stream().noneMatch(Claims::isReason))
                         .toList();
                 Remedy remedy = new RemedySearch(proposal, search, memo, groupContext).find(unclaimed);
-                if (remedy != null) {
+                if (remedy != null && !draft.lacksQuota(group)) {
                     remedies.put(group, remedy);
                 }
             });
@@ -473,12 +488,22 @@ public final class Planner {
             return hasCapacity;
         }
 
+        @Override
+        public int admittedByQuota(JobVersion version, TaskGroup group, int count) {
+            QuotaFilter filter =
+                    quota == null ? null : terms(version, group.name()).quota();
+            return filter == null
+                    ? count
+                    : filter.budget().fittingCount(filter.usage().least(), count);
+        }
+
         private GroupContext terms(JobVersion version, String group) {
             TaskGroup spec = version.spec().group(group).orElseThrow();
             GroupFeasibility feasibility = memo.of(version, spec, view);
             feasibility.use(proposal, 0);
-            return new GroupContext(
-                    version, spec, view.config().in(view.pool(version.spec().nodePool())), feasibility, claims);
+            SchedulerConfig ofPool = view.config().in(view.pool(version.spec().nodePool()));
+            QuotaFilter filter = quota == null ? null : new QuotaFilter(quota, GroupUsage.of(spec, ofPool), view);
+            return new GroupContext(version, spec, ofPool, feasibility, claims, filter);
         }
     }
 

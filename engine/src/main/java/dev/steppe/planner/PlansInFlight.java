@@ -3,6 +3,7 @@ package dev.steppe.planner;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +91,19 @@ final class PlansInFlight {
     /** The number of allocations that the plans place. */
     int rowCount() {
         return rowCount;
+    }
+
+    /** What the plans place in the namespaces that have this quota in {@code view}. */
+    Usage usageUnder(String quota, StateView view) {
+        Usage sum = Usage.NONE;
+        for (Submitted submitted : plans) {
+            if (quota.equals(view.quotaOf(submitted.plan.job().namespace()))) {
+                for (Allocation placed : submitted.placed) {
+                    sum = sum.plus(Usage.of(placed));
+                }
+            }
+        }
+        return sum;
     }
 
     /** Visits each allocation in the order of placement. */

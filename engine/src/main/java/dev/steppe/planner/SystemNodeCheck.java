@@ -63,6 +63,7 @@ final class SystemNodeCheck implements NodeCheck {
             return Verdict.FILTERED;
         }
         Wish request = groupContext.request(ordinal, Wish.Where.only(node.node().id()), groupContext.allowPreemption());
-        return search.choose(request, groupContext) == null ? Verdict.EXHAUSTED : Verdict.FITS;
+        // The quota is left to the plan, which knows what its stops release.
+        return search.choose(request, groupContext.withoutQuota()) == null ? Verdict.EXHAUSTED : Verdict.FITS;
     }
 }

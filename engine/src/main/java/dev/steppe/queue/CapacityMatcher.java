@@ -9,9 +9,11 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.state.StateView;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
@@ -29,8 +31,12 @@ final class CapacityMatcher {
     private final DemandReader reader;
     private final ReservationTracker reservations;
     private final @Nullable Shares shares;
+    private final QuotaHeadroom quotas;
     /** Waiters that mount volumes, which become free without a change of the node that they could use. */
     private final TreeSet<Waiter> mounting = new TreeSet<>(Waiter.ORDER);
+
+    /** Nodes whose next demand must wait until the jobs ahead of it under its quota have seen the other nodes. */
+    private final PriorityQueue<Turn> turns = new PriorityQueue<>(Turn.ORDER);
 
     private StateView view;
 
@@ -43,16 +49,21 @@ final class CapacityMatcher {
         shares = settings.weights().isEmpty() ? null : new Shares(settings.weights(), view);
         claims = new ClaimTable(view.index());
         reader = new DemandReader(view, shares != null);
-        reservations = new ReservationTracker(settings, claims, reader);
+        quotas = new QuotaHeadroom(view);
+        reservations = new ReservationTracker(settings, claims, reader, quotas);
         for (Waiter waiter : waiters.values()) {
             waiter.grants.clear();
             waiter.reserved.clear();
             read(waiter);
             waiter.demands.forEach(index::add);
         }
-        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-            claims.offer(ordinal);
-        }
+        offerAll();
+    }
+
+    /** A node whose next demand is at {@code position} or behind it. */
+    private record Turn(QueuePosition position, NodeOffering offering) {
+        static final Comparator<Turn> ORDER = Comparator.comparing(Turn::position)
+                .thenComparingInt(turn -> turn.offering().ordinal());
     }
 
     void onView(StateView before, StateView after) {
@@ -60,6 +71,9 @@ final class CapacityMatcher {
         FreedNodes.between(before, after).stream().forEach(ordinal -> claims.freed(ordinal, after.index()));
         if (shares != null) {
             shares.onView(before, after);
+        }
+        if (quotas.onView(before, after)) {
+            reservations.onQuotaUsage();
         }
         Set<Waiter> affected = new LinkedHashSet<>();
         for (JobKey key : after.journal().jobs()) {
@@ -97,8 +111,8 @@ final class CapacityMatcher {
         if (waiter != null && node != null) {
             ClaimTable.Grant grant =
                     claims.consume(waiter, node.ordinal(), placed.slot().group());
-            if (grant != null && shares != null) {
-                shares.grant(grant.demand, -1);
+            if (grant != null) {
+                count(grant.demand, node.ordinal(), -1);
             }
         }
     }
@@ -125,10 +139,16 @@ final class CapacityMatcher {
         if (nowMs >= reservations.nextDeadlineMs()) {
             reservations.settle(view, nowMs);
         }
+        if (quotas.takeGrowth()) {
+            offerAll();
+        }
         for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
             if (view.nodeAt(ordinal).isReady()) {
-                offer(new NodeOffering(view, ordinal, claims, reader), nowMs);
+                offer(new NodeOffering(view, ordinal, claims, reader, quotas), nowMs);
             }
+        }
+        while (!turns.isEmpty()) {
+            offer(turns.poll().offering(), nowMs);
         }
     }
 
@@ -137,7 +157,7 @@ final class CapacityMatcher {
     }
 
     Claims claims(long nowMs) {
-        return new Claims(view.index(), nowMs, claims.snapshot(), shares != null);
+        return new Claims(view.index(), nowMs, claims.snapshot(), shares != null, quotas.snapshot());
     }
 
     long visitedCount() {
@@ -146,6 +166,10 @@ final class CapacityMatcher {
 
     private void offer(NodeOffering offering, long nowMs) {
         for (Demand demand = first(offering, nowMs); demand != null; demand = first(offering, nowMs)) {
+            if (mayOvertake(demand)) {
+                turns.add(new Turn(demand.waiter.position, offering));
+                return;
+            }
             // With shares, each allocation may change whose turn it is.
             do {
                 grant(offering, demand);
@@ -159,13 +183,35 @@ final class CapacityMatcher {
         }
     }
 
+    /** Whether a job ahead of the demand might take the same quota on a node that is still to be offered. */
+    private boolean mayOvertake(Demand demand) {
+        String quota = view.quotaOf(demand.waiter.job.namespace());
+        QueuePosition position = demand.waiter.position;
+        return quota != null
+                && (claims.hasOffers()
+                        || (!turns.isEmpty() && turns.peek().position().isBefore(position)))
+                && !index.isFirst(position, partition -> quota.equals(view.quotaOf(partition)));
+    }
+
+    private void offerAll() {
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            claims.offer(ordinal);
+        }
+    }
+
     private void grant(NodeOffering offering, Demand demand) {
         claims.grant(offering.ordinal(), demand);
         offering.take(demand);
         demand.ungrantedCount--;
+        count(demand, offering.ordinal(), 1);
+    }
+
+    /** Counts a granted allocation towards the share and the quota of its namespace; -1 takes it back. */
+    private void count(Demand demand, int ordinal, int sign) {
         if (shares != null) {
-            shares.grant(demand, 1);
+            shares.grant(demand, sign);
         }
+        quotas.grant(demand, view.nodeAt(ordinal).node(), sign);
     }
 
     /** The demand that is served next on the node; null if none can use it. */
@@ -251,6 +297,7 @@ final class CapacityMatcher {
             waiter.grants.forEach(grant -> Objects.requireNonNull(shares).grant(grant.demand, -grant.count));
         }
         claims.revokeGrants(waiter);
+        quotas.revokeGrants(waiter);
         for (Demand demand : waiter.demands) {
             if (demand.ungrantedCount > 0) {
                 index.remove(demand);

@@ -58,6 +58,10 @@ final class ClaimTable {
         offered.set(ordinal);
     }
 
+    boolean hasOffers() {
+        return !offered.isEmpty();
+    }
+
     /** Removes and returns a node that has to be offered; -1 if there is none. */
     int nextOffered() {
         int ordinal = offered.nextSetBit(0);

@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupResources;
+import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
@@ -29,9 +30,16 @@ final class Demand {
      * What each allocation needs.
      *
      * @param parts its ports, cores and devices
+     * @param usage what it takes from a quota
      * @param isCurrent false for an older version, which failed allocations keep while canaries are not promoted
      */
-    record Needs(Job job, TaskGroup group, GroupResources resources, GroupRequest parts, boolean isCurrent) {
+    record Needs(
+            Job job,
+            TaskGroup group,
+            GroupResources resources,
+            GroupRequest parts,
+            GroupUsage usage,
+            boolean isCurrent) {
         /** Whether a node can take at most one of the allocations, as far as the queue counts. */
         boolean isOnePerNode() {
             return job.type().isOnEveryNode() || PlacementConstraints.isAboutSiblings(job, group);

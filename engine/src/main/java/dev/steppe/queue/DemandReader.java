@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupResources;
+import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
@@ -51,7 +52,7 @@ final class DemandReader {
             }
         }
         if (demands.isEmpty()) {
-            WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(partitionOf(waiter), null, 0, ReclaimRule.NONE);
+            WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(partitionOf(waiter, view), null, 0, ReclaimRule.NONE);
             WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(Size.of(Resources.NONE, Size.UNLIMITED), waiter.job);
             demands.add(new Demand(waiter, 0, null, lane, shape, 1));
         }
@@ -88,8 +89,8 @@ final class DemandReader {
         return (int) Math.max(unplacedCount, group.count() - placedCount);
     }
 
-    private String partitionOf(Waiter waiter) {
-        return hasShares ? waiter.job.namespace() : "";
+    private String partitionOf(Waiter waiter, StateView view) {
+        return hasShares || view.quotaOf(waiter.job.namespace()) != null ? waiter.job.namespace() : "";
     }
 
     /** What is equal between two all-at-once jobs of which either both or none can be placed. */
@@ -139,7 +140,9 @@ final class DemandReader {
             GroupResources resources = GroupResources.of(group);
             GroupRequest parts =
                     requests.of(group, new GroupRequest.Rules(false, view.follows(ApplyRule.EXACT_DEVICES)));
-            Demand.Needs needs = new Demand.Needs(job, group, resources, parts, version.version() == current.version());
+            GroupUsage usage = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())));
+            Demand.Needs needs =
+                    new Demand.Needs(job, group, resources, parts, usage, version.version() == current.version());
             long runMs = group.policies().maxRunDurationMs();
             // Jobs that run on every node ignore reservations, as if they ended at once.
             Size size =
@@ -149,7 +152,7 @@ final class DemandReader {
                     number,
                     needs,
                     new WaiterIndex.LaneKey(
-                            partitionOf(waiter), memo.requirements(job, group), resources.coreCount(), reclaim),
+                            partitionOf(waiter, view), memo.requirements(job, group), resources.coreCount(), reclaim),
                     new WaiterIndex.ShapeKey(size, distinction(needs)),
                     count);
         }
@@ -157,7 +160,9 @@ final class DemandReader {
         /** What else decides whether the allocations can be placed; null = nothing. */
         private @Nullable Object distinction(Demand.Needs needs) {
             Job job = needs.job();
+            boolean hasQuota = view.quotaOf(waiter.job.namespace()) != null;
             boolean dependsOnJob = job.type().isOnEveryNode()
+                    || (hasQuota && job.allAtOnce())
                     || versions.size() > 1
                     || isUnexplained(waiter.row)
                     || waiter.row.trigger() == Evaluation.Trigger.MAX_PLAN_ATTEMPTS
@@ -168,7 +173,7 @@ final class DemandReader {
                 return List.of(waiter.job, needs.group().name());
             }
             if (!job.allAtOnce()) {
-                return null;
+                return hasQuota ? needs.usage() : null;
             }
             return job.groups().stream()
                     .map(group ->

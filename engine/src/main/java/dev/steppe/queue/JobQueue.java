@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
@@ -150,6 +151,14 @@ public final class JobQueue {
     private static boolean changesRules(StateView before, StateView after) {
         return before.level() != after.level()
                 || !before.config().preemption().equals(after.config().preemption())
-                || after.journal().keys().stream().anyMatch(QueueSettings::isStoredUnder);
+                || after.journal().keys().stream()
+                        .anyMatch(key -> QueueSettings.isStoredUnder(key) || Quota.isStoredUnder(key))
+                || (after.hasQuotas() && mayChangeOversubscription(before, after));
+    }
+
+    /** It decides what an allocation takes from the {@code memory_max} of a quota. */
+    private static boolean mayChangeOversubscription(StateView before, StateView after) {
+        return !after.sharesSettingsWith(before)
+                && !(before.config().equals(after.config()) && before.pools().equals(after.pools()));
     }
 }

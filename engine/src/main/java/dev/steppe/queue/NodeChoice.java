@@ -35,6 +35,7 @@ final class NodeChoice {
     private final StateView view;
     private final ClaimTable claims;
     private final DemandReader reader;
+    private final QuotaHeadroom quotas;
     private final long nowMs;
     private final SortedMap<Integer, Option> options = new TreeMap<>();
     private boolean isUnplaceable = true;
@@ -82,7 +83,9 @@ final class NodeChoice {
 
     private record Rated(Option option, long startMs) {}
 
-    NodeChoice(Waiter waiter, StateView view, ClaimTable claims, DemandReader reader, long nowMs) {
+    NodeChoice(
+            Waiter waiter, StateView view, ClaimTable claims, DemandReader reader, QuotaHeadroom quotas, long nowMs) {
+        this.quotas = quotas;
         this.waiter = waiter;
         this.view = view;
         this.claims = claims;
@@ -101,7 +104,8 @@ final class NodeChoice {
         boolean isAllAtOnce = waiter.demands.get(0).isAllAtOnce();
         for (Demand demand : waiter.demands) {
             Demand.Needs needs = demand.needs;
-            if (needs != null && needs.isCurrent() && !assign(needs, demand.count, horizonMs) && isAllAtOnce) {
+            int count = quotas.admittedCount(demand);
+            if (needs != null && needs.isCurrent() && (count == 0 || !assign(needs, count, horizonMs)) && isAllAtOnce) {
                 return new TreeMap<>();
             }
         }
@@ -117,7 +121,7 @@ final class NodeChoice {
         return startsMs;
     }
 
-    /** Whether no feasible node is large enough for any allocation of the waiter. */
+    /** Whether no feasible node is large enough for any allocation of the waiter that its quota admits. */
     boolean isUnplaceable() {
         return isUnplaceable;
     }

@@ -17,9 +17,11 @@ final class NodeOffering {
     private final int ordinal;
     private final ClaimTable claims;
     private final DemandReader reader;
+    private final QuotaHeadroom quotas;
     private final Map<ReclaimRule, NodeRoom> rooms = new LinkedHashMap<>();
 
-    NodeOffering(StateView view, int ordinal, ClaimTable claims, DemandReader reader) {
+    NodeOffering(StateView view, int ordinal, ClaimTable claims, DemandReader reader, QuotaHeadroom quotas) {
+        this.quotas = quotas;
         this.view = view;
         this.ordinal = ordinal;
         this.claims = claims;
@@ -57,9 +59,15 @@ final class NodeOffering {
         return room;
     }
 
+    /** The largest allocation of a partition that the node and the quota have room for. */
+    Size sizeFor(String partition, ReclaimRule reclaim, long runMs) {
+        Size size = room(reclaim).size(runMs);
+        return reclaim.replaced() == null ? quotas.cap(partition, size) : size;
+    }
+
     /** Whether one more allocation of a demand whose requirements the node meets is worth a planner's attempt. */
     boolean accepts(Demand demand) {
-        if (!claims.isNewTo(demand.waiter, ordinal)) {
+        if (!claims.isNewTo(demand.waiter, ordinal) && !quotas.isNewTo(demand.waiter)) {
             return false;
         }
         Demand.Needs needs = demand.needs;
@@ -67,6 +75,7 @@ final class NodeOffering {
             return true;
         }
         return room(demand.lane.reclaim()).fits(needs)
+                && quotas.admits(demand, needs, view.nodeAt(ordinal).node())
                 && (!needs.isOnePerNode() || acceptsSibling(demand, needs))
                 && (!demand.isAllAtOnce() || !demand.waiter.grants.isEmpty() || mayAllFit(demand.waiter));
     }

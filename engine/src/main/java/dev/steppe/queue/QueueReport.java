@@ -51,6 +51,13 @@ public final class QueueReport {
 
     /** {@code counts}: how many allocations of each group wait, in the order of the job. */
     private record Entry(Evaluation row, Job job, QueuePosition position, List<Integer> counts) {
+        /** More nodes would not help such a group. */
+        boolean waitsForQuota(TaskGroup group) {
+            return row.failures().stream()
+                    .anyMatch(failure -> failure.quotaShortage() != null
+                            && (job.allAtOnce() || failure.group().equals(group.name())));
+        }
+
         void forEachWaiting(ObjIntConsumer<TaskGroup> action) {
             for (int i = 0; i < counts.size(); i++) {
                 if (counts.get(i) > 0) {
@@ -188,7 +195,11 @@ public final class QueueReport {
         SortedMap<Shape, QueueStatus.Demand> byShape = new TreeMap<>(LARGEST_FIRST);
         for (Entry entry : entries) {
             Map<Shape, Integer> ofJob = new LinkedHashMap<>();
-            entry.forEachWaiting((group, count) -> ofJob.merge(shapeOf(group), count, Integer::sum));
+            entry.forEachWaiting((group, count) -> {
+                if (!entry.waitsForQuota(group)) {
+                    ofJob.merge(shapeOf(group), count, Integer::sum);
+                }
+            });
             ofJob.forEach((shape, count) -> byShape.merge(
                     shape,
                     new QueueStatus.Demand(pool, shape, count, 1),

@@ -35,6 +35,7 @@ final class ReservationTracker {
     private final QueueSettings settings;
     private final ClaimTable claims;
     private final DemandReader reader;
+    private final QuotaHeadroom quotas;
     private final Map<WaiterIndex.LaneKey, Line> lines = new LinkedHashMap<>();
     private final Map<Waiter, Member> members = new HashMap<>(); // look-up only, never iterated
     private final TreeSet<Member> notYetDue = new TreeSet<>(
@@ -47,7 +48,7 @@ final class ReservationTracker {
     private static final class Line {
         private final WaiterIndex.LaneKey key;
         private final TreeSet<Member> candidates = new TreeSet<>(Member.ORDER);
-        /** Candidates that no node could take, even if it were empty. */
+        /** Candidates that no node could take, even if it were empty, or that wait for their quota. */
         private final TreeSet<Member> unplaceable = new TreeSet<>(Member.ORDER);
 
         private List<Member> holders = new ArrayList<>();
@@ -74,7 +75,8 @@ final class ReservationTracker {
         }
     }
 
-    ReservationTracker(QueueSettings settings, ClaimTable claims, DemandReader reader) {
+    ReservationTracker(QueueSettings settings, ClaimTable claims, DemandReader reader, QuotaHeadroom quotas) {
+        this.quotas = quotas;
         this.settings = settings;
         this.claims = claims;
         this.reader = reader;
@@ -121,6 +123,18 @@ final class ReservationTracker {
         if (priority < lowestPriority) {
             lowestPriority = priority;
             unsettled.addAll(lines.values());
+        }
+    }
+
+    /** The usage of a quota has changed: no job holds more nodes than its quota lets it use. */
+    void onQuotaUsage() {
+        for (Line line : lines.values()) {
+            for (Member holder : line.holders) {
+                if (quotas.limits(holder.waiter)
+                        && quotas.admittedCount(holder.waiter) < holder.waiter.reserved.size()) {
+                    reconsider(holder);
+                }
+            }
         }
     }
 
@@ -180,11 +194,15 @@ final class ReservationTracker {
         reviewMs = Long.MAX_VALUE;
         for (Line line : lines.values()) {
             line.holders.forEach(this::reconsider);
-            if (haveNodesChanged) {
-                line.unplaceable.forEach(this::reconsider);
-                line.candidates.addAll(line.unplaceable);
-                line.unplaceable.clear();
-            } else if (!line.unplaceable.isEmpty()) {
+            boolean hasQuota = !line.unplaceable.isEmpty() && quotas.limits(line.unplaceable.first().waiter);
+            for (Member member : hasQuota || haveNodesChanged ? List.copyOf(line.unplaceable) : List.<Member>of()) {
+                if (quotas.admittedCount(member.waiter) > 0) {
+                    line.unplaceable.remove(member);
+                    line.candidates.add(member);
+                    reconsider(member);
+                }
+            }
+            if (!line.unplaceable.isEmpty()) {
                 reviewMs = nowMs + REVIEW_MS;
             }
         }
@@ -219,7 +237,7 @@ final class ReservationTracker {
         Waiter waiter = member.waiter;
         member.hasChosen = true;
         reviewMs = Math.min(reviewMs, nowMs + REVIEW_MS);
-        NodeChoice choice = new NodeChoice(waiter, view, claims, reader, nowMs);
+        NodeChoice choice = new NodeChoice(waiter, view, claims, reader, quotas, nowMs);
         SortedMap<Integer, Long> startsMs = choice.choose(member.isDue);
         if (choice.isUnplaceable()) {
             member.line.candidates.remove(member);

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Demands that the same nodes are feasible for form a <em>lane</em>. Demands of a lane that are also of the same
  * size form a <em>shape</em>: if its first demand cannot use a node, none can. A {@link SizeTree} holds the shapes of
- * each lane, and another one the lanes of each <em>partition</em>, which is a namespace if namespaces have shares, and
- * else the whole region.
+ * each lane, and another one the lanes of each <em>partition</em>, which is a namespace that has a share or a quota, or
+ * else all other namespaces.
  */
 final class WaiterIndex {
     private final TreeMap<String, SizeTree<Lane>> partitions = new TreeMap<>();
@@ -88,8 +89,17 @@ final class WaiterIndex {
     Demand first(String partition, NodeOffering offering, QueuePosition last, long runMs) {
         Search search = new Search(offering, last, runMs);
         Objects.requireNonNull(partitions.get(partition))
-                .search(offering.room(ReclaimRule.NONE).size(runMs), offering.nodeClass(), search);
+                .search(offering.sizeFor(partition, ReclaimRule.NONE, runMs), offering.nodeClass(), search);
         return search.best;
+    }
+
+    /** Whether no demand of the partitions that {@code isRival} accepts is ahead of {@code position}. */
+    boolean isFirst(QueuePosition position, Predicate<String> isRival) {
+        return partitions.entrySet().stream()
+                .noneMatch(partition -> isRival.test(partition.getKey())
+                        && Objects.requireNonNull(partition.getValue().root())
+                                .first()
+                                .isBefore(position));
     }
 
     /** How many tree entries all searches have considered: their cost, independent of the machine. */
@@ -167,7 +177,10 @@ final class WaiterIndex {
                     return true;
                 }
             }
-            lane.tree.search(room.size(runMs), offering.nodeClass(), new ShapeSearch());
+            lane.tree.search(
+                    offering.sizeFor(lane.key.partition(), lane.key.reclaim(), runMs),
+                    offering.nodeClass(),
+                    new ShapeSearch());
             return true;
         }
 

@@ -105,7 +105,7 @@ final class GroupReconciler {
                 place(item, places);
             }
         }
-        updateDestructively(isReady ? limit - Math.min(limit, items.size()) : 0);
+        updateDestructively(isReady ? limit - Math.min(limit, placeableCount()) : 0);
         migrate(places);
         truncate(places);
         placeCanaries(canaryNames, places); // last, so that the serving version gets scarce capacity first
@@ -113,6 +113,16 @@ final class GroupReconciler {
         inPlace.forEach(one -> reconcileDraft.updates.add(new Plan.InPlace(one.id(), isCounted)));
         reconcileDraft.desiredUpdates.put(group.name(), counts.total());
         return missingCanaries == 0 && places.isEmpty() && isSettled();
+    }
+
+    /** Missing allocations that wait for their quota must not stall the update, which may be what makes room. */
+    private int placeableCount() {
+        if (destructive.isEmpty()) {
+            return items.size();
+        }
+        int freshCount =
+                (int) items.stream().filter(item -> item.cause() == Cause.FRESH).count();
+        return items.size() - freshCount + reconcileInput.nodes().admittedByQuota(job, group, freshCount);
     }
 
     private boolean isHeld() {

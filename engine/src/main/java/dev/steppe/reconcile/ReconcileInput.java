@@ -90,5 +90,10 @@ public record ReconcileInput(
          * has enough capacity once the allocation's own resources are freed.
          */
         boolean canUpdateInPlace(Allocation allocation, JobVersion version, TaskGroup group);
+
+        /** How many of {@code count} more allocations of the group the quota of the namespace has room for. */
+        default int admittedByQuota(JobVersion version, TaskGroup group, int count) {
+            return count;
+        }
     }
 }

@@ -19,6 +19,7 @@ import dev.steppe.fsm.CommandRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.leader.PendingRegistrations;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
@@ -37,6 +38,8 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.quota.QuotaStatus;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
@@ -375,6 +378,37 @@ final class EmbeddedEngine implements Engine {
                 .addRows(server.view(), allocation -> allocation.status().client())
                 .addQueue(server.queue(), wallClock.time())
                 .toList();
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> putQuota(String name, QuotaLimit limit) {
+        Quota quota = Quota.of(Required.value("limit", limit));
+        return writeQuota(Quota.TABLE.put(Quota.checkedName(name), quota, Command.ANY_INDEX));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> deleteQuota(String name) {
+        return writeQuota(Quota.TABLE.delete(Required.value("name", name), Command.ANY_INDEX));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> assignQuota(String namespace, @Nullable String quota) {
+        Required.value("namespace", namespace);
+        return writeQuota(
+                quota == null
+                        ? Quota.ASSIGNMENTS.delete(namespace, Command.ANY_INDEX)
+                        : Quota.ASSIGNMENTS.put(namespace, quota, Command.ANY_INDEX));
+    }
+
+    private CompletableFuture<EngineAnswer> writeQuota(Write row) {
+        return leader.onceCurrent(view -> view.follows(ApplyRule.QUOTAS_LIMIT_NAMESPACES)
+                ? propose(new Command.WriteKeyValues(List.of(row)))
+                : refused(RefusalCode.LEVEL_TOO_LOW, "enforce quotas"));
+    }
+
+    @Override
+    public List<QuotaStatus> quotas() {
+        return Quota.statusIn(server.view());
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
@@ -54,6 +55,8 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     abstract KeyValueRows keyValueRows();
 
+    abstract QuotaAccounts quotaAccounts();
+
     /** Determines which {@linkplain ApplyRule rules} apply follows; 0 = those of the first release. */
     public final int level() {
         return settings().level();
@@ -96,7 +99,22 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return settings().volumes().get(new Settings.VolumeKey(namespace, id));
     }
 
-    /** The value under {@code key}, or null. */
+    /** Whether a quota limits any namespace. */
+    public final boolean hasQuotas() {
+        return !quotaAccounts().isEmpty() && follows(ApplyRule.QUOTAS_LIMIT_NAMESPACES);
+    }
+
+    @Override
+    public final @Nullable String quotaOf(String namespace) {
+        return hasQuotas() ? quotaAccounts().quotaOf(namespace) : null;
+    }
+
+    @Override
+    public final Usage quotaUsage(String quota) {
+        return quotaAccounts().usageOf(quota);
+    }
+
+    @Override
     public final @Nullable KeyValue keyValue(String key) {
         return keyValueRows().get(key);
     }

@@ -36,6 +36,7 @@ public final class StateView extends StateReads {
     private final Rows<Deployment> deployments;
     private final Settings settings;
     private final KeyValueRows keyValueRows;
+    private final QuotaAccounts quotaAccounts;
     private final Timeline timeline;
 
     StateView(long index, long logTimeMs, Journal journal, StateTx tx, Timeline timeline) {
@@ -55,6 +56,7 @@ public final class StateView extends StateReads {
         deployments = tx.deployments();
         settings = tx.publishedSettings();
         keyValueRows = tx.keyValueRows();
+        quotaAccounts = tx.quotas.publish(tx);
     }
 
     /** Last entry contained; 0 = empty. */
@@ -195,5 +197,10 @@ public final class StateView extends StateReads {
     @Override
     KeyValueRows keyValueRows() {
         return keyValueRows;
+    }
+
+    @Override
+    QuotaAccounts quotaAccounts() {
+        return quotaAccounts;
     }
 }

@@ -5,10 +5,12 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
 import java.util.List;
@@ -89,6 +91,21 @@ public interface VerifyView {
      */
     default boolean follows(ApplyRule rule) {
         return false;
+    }
+
+    /** The name of the quota that limits the namespace; null if none does. */
+    default @Nullable String quotaOf(String namespace) {
+        return null;
+    }
+
+    /** What the live allocations of all namespaces with this quota use. */
+    default Usage quotaUsage(String quota) {
+        return Usage.NONE;
+    }
+
+    /** The value under {@code key}, or null. */
+    default @Nullable KeyValue keyValue(String key) {
+        return null;
     }
 
     /** The scheduler configuration of the region. */

@@ -11,6 +11,9 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.proposal.ProposedRows;
@@ -256,7 +259,9 @@ final class PlacementCheck {
             evicted.add(victim.id());
         }
         Resources amount = kind.requested().on(node.node());
-        String reason = occupied(place, node);
+        QuotaBudget quota = context.quota();
+        QuotaShortage shortage = quota == null ? null : quota.shortage(Usage.of(amount, place.held()));
+        String reason = shortage == null ? occupied(place, node) : shortage.reason();
         if (reason == null) {
             reason = capacity.take(node, amount, context.view());
         }
@@ -266,6 +271,9 @@ final class PlacementCheck {
                 evicted.remove(victim.id());
             }
             return reason;
+        }
+        if (quota != null) {
+            quota.take(Usage.of(amount, place.held()));
         }
         context.placed().put(row, node, amount);
         kind.live().add(place.canary());

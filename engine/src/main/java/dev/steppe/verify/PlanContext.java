@@ -3,6 +3,7 @@ package dev.steppe.verify;
 import dev.steppe.base.Invariant;
 import dev.steppe.feasible.ConditionCache;
 import dev.steppe.feasible.ConditionParser;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -14,6 +15,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.VerifyView;
 import java.util.HashMap;
@@ -32,6 +34,7 @@ final class PlanContext {
     private final ConditionParser conditionParser;
     private final ConditionCache conditions;
     private final PlacedNodes placed;
+    private final @Nullable QuotaBudget quota;
     private final Set<AllocationId> disconnected = new HashSet<>(); // never iterated
     private @Nullable Map<String, LiveCount> live;
 
@@ -56,6 +59,7 @@ final class PlanContext {
         conditionParser = ConditionParser.in(view::follows);
         this.conditions = conditions;
         placed = new PlacedNodes(plan.places().size());
+        quota = plan.places().isEmpty() ? null : Quota.budgetOf(view, plan.job().namespace());
         stops = plan.stops().isEmpty() ? Map.of() : new HashMap<>();
         for (Plan.Stop stop : plan.stops()) {
             stops.put(stop.id(), stop.reason());
@@ -87,6 +91,12 @@ final class PlanContext {
     String infeasibility(Job spec, TaskGroup group, NodeRow node) {
         String reason = conditions.refusal(spec, group, node, conditionParser);
         return reason == null ? null : "it does not meet the conditions of group " + group.name() + ": " + reason;
+    }
+
+    /** What the plan may still take from the quota of its namespace; null if there is none, or it places nothing. */
+    @Nullable
+    QuotaBudget quota() {
+        return quota;
     }
 
     /** The placements accepted so far. */

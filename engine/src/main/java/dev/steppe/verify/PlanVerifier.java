@@ -6,6 +6,8 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.state.VerifyView;
 import dev.steppe.verify.PlanVerdict.RowKind;
 import dev.steppe.verify.PlanVerdict.RowRefusal;
@@ -85,6 +87,10 @@ public final class PlanVerifier {
             NodeRow node = context.view().node(allocation.nodeId());
             if (node != null && !allocation.isTerminal()) {
                 capacity.free(node.ordinal(), allocation.resources());
+            }
+            QuotaBudget quota = context.quota();
+            if (quota != null && !allocation.isTerminal()) {
+                quota.release(Usage.of(allocation));
             }
         }
     }

@@ -13,6 +13,10 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.quota.QuotaStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,6 +79,33 @@ final class EngineQueueTest {
     void refusesASettingForABuiltInPool() {
         accept(engine.setReservation("gpu", ReservationConfig.after(Duration.ofMinutes(10))));
         assertInstanceOf(EngineAnswer.Refused.class, await(engine.setReservation("default", ReservationConfig.OFF)));
+    }
+
+    @Test
+    void keepsAQuotaAndItsUsageOverARestart() throws OperatingFault {
+        assertInstanceOf(EngineAnswer.Refused.class, await(engine.assignQuota("default", "team")));
+        QuotaLimit limit = QuotaLimit.of(QuotaLimit.UNLIMITED, 1_024);
+        accept(engine.putQuota("team", limit));
+        accept(engine.assignQuota("default", "team"));
+        run(job("first", 1));
+        engine.close();
+        open();
+
+        run(job("second", 1));
+        assertEquals(
+                List.of(new QuotaStatus(
+                        "team",
+                        limit,
+                        List.of("default"),
+                        Usage.of(job("first", 1).groups().get(0)))),
+                engine.quotas());
+        assertEquals(
+                new QuotaShortage("team", "memory exhausted (2048 needed > 1024 limit)"),
+                await(engine.explain(job("third", 1))).groups().get(0).failure().quotaShortage());
+        assertInstanceOf(EngineAnswer.Refused.class, await(engine.deleteQuota("team")));
+        accept(engine.assignQuota("default", null));
+        workUntil(() -> !engine.view().allocations(JobKey.of("second")).isEmpty());
+        accept(engine.deleteQuota("team"));
     }
 
     private static Job job(String id, int cores) {

@@ -12,9 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
+import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.planner.EngineWorld;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
@@ -69,6 +71,27 @@ final class PlanApplierTest {
         assertEquals(world.view().index(), refused.refreshIndex());
         assertTrue(refused.reason().contains("n1 refused: cpu 500+500 > 500"), refused.reason());
         assertEquals(1, applier.counters().refusedPlanCount());
+    }
+
+    @Test
+    void countsThePlansInFlightTowardsTheirQuota() {
+        PlanApplier applier = applier(ApplierConfig.DEFAULT);
+        world.nodes(EngineWorld.node("n1", 10_000));
+        for (Command.WriteKeyValues.Write write : List.of(
+                Quota.TABLE.put("q", Quota.of(QuotaLimit.of(500, 0)), Command.ANY_INDEX),
+                Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX))) {
+            world.apply(new Command.WriteKeyValues(List.of(write)));
+        }
+        List<Plan> plans = List.of(plan("a", 1), plan("b", 1));
+        applier.observe(world.view());
+        applier.offer(1, plans.get(0));
+        applier.offer(2, plans.get(1));
+        applier.flush();
+        assertEquals(1, sink.entries.element().plans().size());
+        commitNext(applier);
+        assertEquals(
+                new PlanAnswer.Refused(world.view().index(), "quota q: cpu exhausted (1000 needed > 500 limit)"),
+                sink.answers.get(2L));
     }
 
     @Test

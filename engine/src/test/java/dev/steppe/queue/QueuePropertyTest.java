@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
@@ -32,6 +33,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.Step;
@@ -52,6 +55,8 @@ import net.jqwik.api.Property;
 
 /** Random histories through the production state machine, broker and planner, in random interleavings. */
 final class QueuePropertyTest {
+    private static final List<String> QUOTAS = List.of("q0", "q1");
+
     /** A planner that has seen nothing judges each waiting job, so the queue's own filters are not trusted. */
     @Property(tries = 150)
     void noJobWaitsForANodeThatNoJobAheadOfItClaims(@ForAll long seed) {
@@ -72,6 +77,74 @@ final class QueuePropertyTest {
             world.settle();
             checkAtRest(world);
         }
+    }
+
+    /** The same histories under quotas that change, and that namespaces share, get and lose. */
+    @Property(tries = 150)
+    void useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(@ForAll long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        QueueWorld world = new QueueWorld();
+        world.onEachView(QueuePropertyTest::checkQuotas);
+        for (String quota : QUOTAS) {
+            world.write(Quota.TABLE.put(quota, randomQuota(random), Command.ANY_INDEX));
+        }
+        world.write(Quota.ASSIGNMENTS.put("a", "q0", Command.ANY_INDEX));
+        if (random.nextInt(10) == 0) {
+            world.register(
+                    IntStream.range(0, 256).mapToObj(i -> node("tiny" + i, 0.5)).toArray(Node[]::new));
+        }
+        IntStream.range(0, 4).forEach(i -> world.register(randomNode("n" + i, random)));
+        for (int round = 0; round < 12; round++) {
+            for (int event = random.nextInt(1, 10); event > 0; event--) {
+                String quota = QUOTAS.get(random.nextInt(QUOTAS.size()));
+                switch (random.nextInt(40)) {
+                    case 0, 1 -> world.write(Quota.TABLE.put(quota, randomQuota(random), Command.ANY_INDEX));
+                    case 2, 3 -> world.write(Quota.ASSIGNMENTS.put("b", quota, Command.ANY_INDEX));
+                    case 4 -> world.write(Quota.ASSIGNMENTS.delete("b", Command.ANY_INDEX));
+                    default -> happen(world, random);
+                }
+                for (int step = random.nextInt(8); step > 0; step--) {
+                    world.step(random.nextInt(3));
+                }
+            }
+            world.settle();
+            checkAtRest(world);
+        }
+    }
+
+    private static Quota randomQuota(SplittableRandom random) {
+        int cpuMhz = Resources.cores(random.nextInt(1, 9)).memoryMib(1).cpuMhz();
+        return Quota.of(QuotaLimit.of(cpuMhz, 100 * random.nextInt(6))
+                .withDevices(random.nextBoolean() ? "gpu" : "acme/gpu/g1", random.nextInt(-1, 3)));
+    }
+
+    /** Sums the allocations itself, so the running sums of the state are not trusted. */
+    private static void checkQuotas(StateView before, StateView after) {
+        for (String quota : QUOTAS) {
+            QuotaLimit limit = Quota.limitOf(after, quota);
+            Usage was = usage(before, after, quota);
+            Usage is = usage(after, after, quota);
+            assertEquals(is, after.quotaUsage(quota));
+            assertWithin(limit.cpuMhz(), was.cpuMhz(), is.cpuMhz());
+            assertWithin(limit.memoryMb(), was.memoryMb(), is.memoryMb());
+            limit.devices()
+                    .values()
+                    .forEach(count -> assertWithin(1_000L * count, was.deviceThousandths(), is.deviceThousandths()));
+        }
+    }
+
+    private static void assertWithin(long limit, long before, long after) {
+        assertTrue(limit == 0 || after <= Math.max(limit, before), () -> before + " became " + after + " of " + limit);
+    }
+
+    private static Usage usage(StateView view, StateView assignments, String quota) {
+        return IntStream.range(0, view.nodeCount())
+                .mapToObj(view::liveAllocationsOn)
+                .flatMap(List::stream)
+                .filter(live ->
+                        quota.equals(assignments.quotaOf(live.slot().job().namespace())))
+                .map(Usage::of)
+                .reduce(Usage.NONE, Usage::plus);
     }
 
     @Property(tries = 50)

@@ -44,6 +44,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,7 @@ final class QueueWorld implements BrokerOutput {
     private final ArrayDeque<Command> proposals = new ArrayDeque<>();
     private StateView view = new StateStore().view();
     private @Nullable QueueView shown;
+    private BiConsumer<StateView, StateView> check = (before, after) -> {};
     private long term = 1;
     private long sequence;
     private long nowMs;
@@ -111,6 +113,11 @@ final class QueueWorld implements BrokerOutput {
 
     StateView view() {
         return view;
+    }
+
+    /** {@code newCheck} sees the views before and after each entry. */
+    void onEachView(BiConsumer<StateView, StateView> newCheck) {
+        check = newCheck;
     }
 
     long nowMs() {
@@ -298,6 +305,7 @@ final class QueueWorld implements BrokerOutput {
     }
 
     private void published(StateView newView) {
+        check.accept(view, newView);
         view = newView;
         unseen.add(newView);
     }

@@ -84,6 +84,20 @@ abstract class CommandGroup implements Runnable {
             })
     static final class Namespaces extends CommandGroup {}
 
+    /** {@code steppe quota} */
+    @Command(
+            name = "quota",
+            description = "Shows and changes the quotas of namespaces.",
+            subcommands = {
+                QuotaCommands.Init.class,
+                QuotaCommands.All.class,
+                QuotaCommands.Status.class,
+                QuotaCommands.Inspect.class,
+                QuotaCommands.Apply.class,
+                QuotaCommands.Delete.class
+            })
+    static final class Quotas extends CommandGroup {}
+
     /** {@code steppe volume} */
     @Command(
             name = "volume",

@@ -8,13 +8,14 @@ import dev.steppe.hcl.HclDocument;
 import dev.steppe.hcl.HclProblem;
 import dev.steppe.hcl.HclSection;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.quota.QuotaLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A file that describes a namespace or node pool, in HCL or JSON, converted to what an agent takes. */
+/** A file that describes a namespace, node pool or quota, in HCL or JSON, converted to what an agent takes. */
 final class DescriptionFile {
     private static final String STANDARD_INPUT = "-";
     private static final int INPUT_MAX_BYTES = 1 << 20;
@@ -72,6 +73,36 @@ final class DescriptionFile {
             }
             return json;
         });
+    }
+
+    /** The same for a quota. */
+    static ObjectNode quota(String name) throws OperatingFault, IOException {
+        return read(name, root -> {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            json.put("Name", root.text("name", "")).put("Description", root.text("description", ""));
+            ArrayNode limits = json.putArray("Limits");
+            for (HclSection limit : root.sections("limit")) {
+                HclSection amounts = limit.section("region_limit");
+                ArrayNode devices = limits.addObject()
+                        .put("Region", limit.text("region", ""))
+                        .putObject("RegionLimit")
+                        .put("CPU", amount(amounts, "cpu"))
+                        .put("Cores", amount(amounts, "cores"))
+                        .put("MemoryMB", amount(amounts, "memory"))
+                        .put("MemoryMaxMB", amount(amounts, "memory_max"))
+                        .putArray("Devices");
+                for (HclSection device : amounts.labelled("device")) {
+                    devices.addObject()
+                            .put("Name", String.join(" ", device.labels()))
+                            .put("Count", amount(device, "count"));
+                }
+            }
+            return json;
+        });
+    }
+
+    private static long amount(HclSection section, String name) {
+        return section.whole(name, QuotaLimit.NONE_ALLOWED, Integer.MAX_VALUE, QuotaLimit.UNLIMITED);
     }
 
     private static ObjectNode read(String name, Function<HclSection, ObjectNode> convert)

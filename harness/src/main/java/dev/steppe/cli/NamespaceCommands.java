@@ -66,6 +66,9 @@ final class NamespaceCommands {
                 JsonNode allowed = row.path("Capabilities");
                 rule(text, "task drivers", allowed.path("EnabledTaskDrivers"), allowed.path("DisabledTaskDrivers"));
                 rule(text, "network modes", allowed.path("EnabledNetworkModes"), allowed.path("DisabledNetworkModes"));
+                if (!row.path("Quota").asText().isEmpty()) {
+                    text.line("quota: " + row.path("Quota").asText());
+                }
                 if (row.has("Weight")) {
                     text.line("weight: " + row.path("Weight").asText());
                 }
@@ -127,6 +130,12 @@ final class NamespaceCommands {
                 description = "Its share of a full fleet, relative to other namespaces; 0 for none.")
         private @Nullable Integer weight;
 
+        @Option(
+                names = {"--quota", "-quota"},
+                paramLabel = "QUOTA",
+                description = "The quota that limits it; empty for none.")
+        private @Nullable String quota;
+
         Apply() {}
 
         @Override
@@ -135,6 +144,9 @@ final class NamespaceCommands {
             ObjectNode wanted = isFile ? DescriptionFile.namespace(input) : changed(agent.find(pathOf(input)));
             if (description != null) {
                 wanted.put("Description", description);
+            }
+            if (quota != null) {
+                wanted.put("Quota", quota);
             }
             if (weight != null) {
                 wanted.put("Weight", weight);

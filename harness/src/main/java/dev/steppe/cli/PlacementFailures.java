@@ -24,8 +24,11 @@ final class PlacementFailures {
         String nodes = evaluatedCount == 0
                 ? "no node is ready in its datacenters and pool"
                 : "of " + evaluatedCount + " nodes: " + String.join(", ", reasons);
+        JsonNode quotaLimit = failure.path("QuotaExhausted").path(0);
         return "group " + group + ": " + unplacedCount + (unplacedCount == 1 ? " allocation" : " allocations")
-                + " found no node (" + nodes + ")";
+                + (quotaLimit.isMissingNode()
+                        ? " found no node (" + nodes + ")"
+                        : " would exceed the quota of the namespace: " + quotaLimit.asText());
     }
 
     private static void add(List<String> reasons, JsonNode counts, String prefix) {

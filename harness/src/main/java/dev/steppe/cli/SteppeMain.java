@@ -65,6 +65,7 @@ public final class SteppeMain implements Runnable {
             CommandGroup.Jobs.class,
             CommandGroup.Nodes.class,
             CommandGroup.Namespaces.class,
+            CommandGroup.Quotas.class,
             CommandGroup.Volumes.class,
             CommandGroup.Allocations.class,
             CommandGroup.Deployments.class,

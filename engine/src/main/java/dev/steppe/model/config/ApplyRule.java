@@ -158,6 +158,9 @@ public enum ApplyRule {
     /** The queue follows the stored settings for reservations and shares. Before, it has neither. */
     QUEUE_HAS_SETTINGS(2),
 
+    /** A plan may not raise the usage of a namespace above its quota. Before, the rows of quotas have no effect. */
+    QUOTAS_LIMIT_NAMESPACES(2),
+
     /** An operator may replace the state by a snapshot. Before, the commands for that are refused. */
     RESTORES_SNAPSHOTS(2),
 

@@ -1,8 +1,10 @@
 package dev.steppe.model.placement;
 
 import dev.steppe.model.job.OrderedCopy;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Why allocations of a group were not placed ({@code engine/docs/feasibility.md#reasons}). Counts cover all ready
@@ -15,7 +17,8 @@ import java.util.TreeMap;
  * @param nodesExhausted how many of them lacked free capacity
  * @param filteredBy number of nodes by failed condition, such as {@code ${attr.kernel.name} = linux} or {@code missing
  *     drivers}
- * @param exhaustedBy number of nodes by exhausted dimension, such as {@code memory}
+ * @param exhaustedBy number of nodes by exhausted dimension, such as {@code memory}; a {@linkplain #quotaShortage
+ *     quota} is listed with 0
  * @param detail the same nodes by class and datacenter
  */
 public record GroupFailure(
@@ -43,6 +46,15 @@ public record GroupFailure(
             SortedMap<String, Integer> filteredBy,
             SortedMap<String, Integer> exhaustedBy) {
         this(group, unplacedCount, nodesEvaluated, nodesFiltered, nodesExhausted, filteredBy, exhaustedBy, Detail.NONE);
+    }
+
+    /** The limit that the next allocation would exceed, whatever the nodes have free; null if there is none. */
+    public @Nullable QuotaShortage quotaShortage() {
+        return exhaustedBy.keySet().stream()
+                .map(QuotaShortage::ofReason)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** All reasons with their number of nodes. */

@@ -1,62 +1,138 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Sums of the resources that namespaces compete for.
  *
- * @param deviceThousandths 1,000 for each whole device, of any kind
+ * @param coreCount reserved cores
+ * @param memoryMaxMb memory limits; an allocation with no higher limit, or none at all, counts with its memory
+ * @param unboundedCount allocations without a memory limit
+ * @param devices thousandths of devices by name, without zeros
  */
-public record Usage(long cpuMhz, long memoryMb, long deviceThousandths) {
+public record Usage(
+        long cpuMhz,
+        long coreCount,
+        long memoryMb,
+        long memoryMaxMb,
+        long unboundedCount,
+        SortedMap<String, Long> devices) {
     /** Nothing. */
-    public static final Usage NONE = new Usage(0, 0, 0);
+    public static final Usage NONE = new Usage(0, 0, 0, 0, 0, Collections.emptySortedMap());
 
-    private static final long WHOLE_DEVICE = 1_000;
+    /** The thousandths of one device. */
+    public static final long WHOLE_DEVICE = 1_000;
+
+    /** Takes an ordered copy. */
+    public Usage {
+        devices = OrderedCopy.of(devices);
+    }
 
     /** What the allocation uses while it is live. */
     public static Usage of(Allocation allocation) {
-        long thousandths = 0;
-        for (Held.Device device : allocation.held().devices()) {
-            thousandths += device.thousandths() == 0
-                    ? WHOLE_DEVICE * device.instances().size()
-                    : device.thousandths();
-        }
-        return new Usage(allocation.resources().cpuMhz(), allocation.resources().memoryMb(), thousandths);
+        return of(allocation.resources(), allocation.held());
     }
 
-    /** What one allocation of the group would use, without the CPU of reserved cores, which depends on the node. */
-    public static Usage of(TaskGroup group) {
-        long thousandths = 0;
+    /** What an allocation with these amounts and parts uses. */
+    public static Usage of(Resources resources, Held held) {
+        SortedMap<String, Long> devices = new TreeMap<>();
+        for (Held.Device device : held.devices()) {
+            long whole = WHOLE_DEVICE * device.instances().size();
+            devices.merge(device.group(), device.thousandths() == 0 ? whole : device.thousandths(), Long::sum);
+        }
+        return of(resources, held.cores().size(), held.memoryMaxMb(), devices);
+    }
+
+    /**
+     * What one allocation of the group would use, without the CPU of reserved cores, which depends on the node. Devices
+     * have the names by which the tasks request them.
+     *
+     * @param memoryMaxMb as in {@link Held}
+     */
+    public static Usage of(TaskGroup group, int memoryMaxMb) {
+        SortedMap<String, Long> devices = new TreeMap<>();
+        long coreCount = 0;
         for (Task task : group.tasks()) {
+            coreCount += task.needs().coreCount();
             for (DeviceAsk device : task.needs().devices()) {
-                thousandths += WHOLE_DEVICE * device.count() + device.thousandths();
+                devices.merge(device.name(), WHOLE_DEVICE * device.count() + device.thousandths(), Long::sum);
             }
         }
-        Resources resources = group.resources();
-        return new Usage(resources.cpuMhz(), resources.memoryMb(), thousandths);
+        return of(group.resources(), coreCount, memoryMaxMb, devices);
     }
 
-    /** What the node has for allocations. */
+    /** The same without a higher memory limit. */
+    public static Usage of(TaskGroup group) {
+        return of(group, 0);
+    }
+
+    private static Usage of(Resources resources, long coreCount, int memoryMaxMb, SortedMap<String, Long> devices) {
+        int memoryMb = resources.memoryMb();
+        return new Usage(
+                resources.cpuMhz(),
+                coreCount,
+                memoryMb,
+                Math.max(memoryMb, memoryMaxMb),
+                memoryMaxMb < 0 ? 1 : 0,
+                devices);
+    }
+
+    /** The CPU, memory and devices that the node has for allocations. */
     public static Usage capacityOf(Node node) {
-        long deviceCount = 0;
+        SortedMap<String, Long> devices = new TreeMap<>();
         for (DeviceGroup group : node.equipment().devices()) {
-            deviceCount += group.instances().size();
+            if (!group.instances().isEmpty()) {
+                devices.merge(group.id(), WHOLE_DEVICE * group.instances().size(), Long::sum);
+            }
         }
-        return new Usage(node.capacity().cpuMhz(), node.capacity().memoryMb(), WHOLE_DEVICE * deviceCount);
+        return of(node.capacity(), 0, 0, devices);
+    }
+
+    /** The thousandths of all devices, of any kind. */
+    public long deviceThousandths() {
+        long sum = 0;
+        for (long thousandths : devices.values()) {
+            sum += thousandths;
+        }
+        return sum;
     }
 
     /** The sum. */
     public Usage plus(Usage other) {
-        return new Usage(cpuMhz + other.cpuMhz, memoryMb + other.memoryMb, deviceThousandths + other.deviceThousandths);
+        return plus(other, 1);
+    }
+
+    /** The difference, which may be negative. */
+    public Usage minus(Usage other) {
+        return plus(other, -1);
     }
 
     /** Each amount times {@code factor}, which may be negative. */
     public Usage times(long factor) {
-        return new Usage(cpuMhz * factor, memoryMb * factor, deviceThousandths * factor);
+        return NONE.plus(this, factor);
+    }
+
+    private Usage plus(Usage other, long factor) {
+        SortedMap<String, Long> sums = other.devices.isEmpty() ? devices : new TreeMap<>(devices);
+        other.devices.forEach((name, thousandths) -> {
+            sums.merge(name, thousandths * factor, Long::sum);
+            sums.remove(name, 0L);
+        });
+        return new Usage(
+                cpuMhz + other.cpuMhz * factor,
+                coreCount + other.coreCount * factor,
+                memoryMb + other.memoryMb * factor,
+                memoryMaxMb + other.memoryMaxMb * factor,
+                unboundedCount + other.unboundedCount * factor,
+                sums);
     }
 }

@@ -247,6 +247,13 @@ public enum RefusalCode {
     RESPONSE_TOO_LARGE(
             Category.INVALID_REQUEST, "the answer has {bytes} bytes, and a frame takes {limit}: request less at once"),
 
+    // Quotas
+    QUOTA_NOT_FOUND(Category.NOT_FOUND, "quota \"{quota}\" does not exist"),
+    QUOTA_IN_USE(
+            Category.WRONG_STATE,
+            "quota \"{quota}\" is used by these namespaces: {namespaces}; give them another quota or none first"),
+    NAMESPACE_QUOTA_MISSING(Category.INVALID_REQUEST, "namespace \"{namespace}\" using non-existent quota \"{quota}\""),
+
     // Key-values
     KEY_INVALID(Category.INVALID_REQUEST, "{violation}");
 

@@ -12,6 +12,7 @@ import dev.steppe.queue.QueueReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes evaluations. */
@@ -35,6 +36,10 @@ public final class EvaluationWriter {
             ObjectNode failures = node.putObject("FailedTGAllocs");
             Job spec = job == null ? null : job.spec();
             row.failures().forEach(failure -> failure(failures, failure, spec));
+            row.failures().stream()
+                    .map(GroupFailure::quotaShortage)
+                    .filter(Objects::nonNull)
+                    .forEach(shortage -> node.put("QuotaLimitReached", shortage.quota()));
         }
         if (row.status() != Evaluation.Status.PENDING) {
             queued(node.putObject("QueuedAllocations"), job, row.failures());

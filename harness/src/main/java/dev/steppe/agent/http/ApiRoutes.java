@@ -55,6 +55,7 @@ final class ApiRoutes {
         routes.addAll(UsageRoutes.routes());
         routes.addAll(NodePoolRoutes.routes());
         routes.addAll(NamespaceRoutes.routes());
+        routes.addAll(QuotaRoutes.routes());
         routes.addAll(VolumeRoutes.routes());
         routes.addAll(VolumeDirectories.routes());
         routes.addAll(SearchRoutes.routes());

@@ -10,13 +10,14 @@ import dev.steppe.fsm.Namespaces;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Routes of namespaces. */
 final class NamespaceRoutes {
-    private static final int ERROR = 500;
     private static final String NO_NAMESPACE = "Namespace not found";
     private static final List<String> CAPABILITIES =
             List.of("EnabledTaskDrivers", "DisabledTaskDrivers", "EnabledNetworkModes", "DisabledNetworkModes");
@@ -81,7 +82,8 @@ final class NamespaceRoutes {
         ObjectNode capabilities = JsonNodeFactory.instance.objectNode();
         write(namespace.drivers(), "TaskDrivers", capabilities);
         write(namespace.networkModes(), "NetworkModes", capabilities);
-        node.put("Quota", "").set("Capabilities", capabilities.isEmpty() ? null : capabilities);
+        node.put("Quota", Quota.ASSIGNMENTS.valueOr(view, name, ""))
+                .set("Capabilities", capabilities.isEmpty() ? null : capabilities);
         node.set("Meta", Description.objectOf(namespace.meta()));
         KeyValueTable.Row<String, Integer> weight = QueueSettings.WEIGHTS.get(view, name);
         if (weight != null) {
@@ -103,10 +105,6 @@ final class NamespaceRoutes {
     private static CompletionStage<Written> put(Call call) {
         Description wanted = new Description(call.json());
         String name = wanted.name(call.path("name"));
-        String quota = wanted.text("Quota");
-        if (!quota.isEmpty()) {
-            throw new RequestRefused(ERROR, "namespace \"" + name + "\" using non-existent quota \"" + quota + "\"");
-        }
         for (String member : List.of("NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration")) {
             wanted.refuseIfSet(member, "Steppe's namespaces have no such rules; leave it out");
         }
@@ -116,10 +114,11 @@ final class NamespaceRoutes {
                 allowList(capabilities, "TaskDrivers"),
                 allowList(capabilities, "NetworkModes"),
                 wanted.textMap("Meta"));
-        List<Write> weight = QueueSettingsJson.ofNamespace(
-                name, wanted.json(), call.region().access().view());
+        StateView view = call.region().access().view();
+        List<Write> settings = new ArrayList<>(QueueSettingsJson.ofNamespace(name, wanted.json(), view));
+        settings.addAll(QuotaRoutes.assignment(name, wanted.remark("Quota"), view));
         return call.region()
-                .attempt(QueueSettingsJson.together(Namespace.TABLE.put(name, namespace, Command.ANY_INDEX), weight))
+                .attempt(QueueSettingsJson.together(Namespace.TABLE.put(name, namespace, Command.ANY_INDEX), settings))
                 .thenApply(attempt -> new Written(attempt.index(), null));
     }
 
@@ -129,11 +128,13 @@ final class NamespaceRoutes {
 
     private static CompletionStage<Written> delete(Call call) {
         Write deletion = Namespace.TABLE.delete(call.path("name"), Command.ANY_INDEX);
-        call.region().checkUndeclared(view -> Namespaces.check(view, deletion));
-        List<Write> weight = QueueSettingsJson.removal(
-                QueueSettings.WEIGHTS, call.path("name"), call.region().access().view());
+        call.region().checkUndeclared(state -> Namespaces.check(state, deletion));
+        StateView view = call.region().access().view();
+        List<Write> settings =
+                new ArrayList<>(QueueSettingsJson.removal(QueueSettings.WEIGHTS, call.path("name"), view));
+        settings.addAll(QuotaRoutes.assignment(call.path("name"), "", view));
         return call.region()
-                .attempt(QueueSettingsJson.together(deletion, weight))
+                .attempt(QueueSettingsJson.together(deletion, settings))
                 .thenApply(attempt -> new Written(attempt.index(), null));
     }
 }

@@ -169,6 +169,10 @@ final class RefusalResponses {
             case VARIABLE_NAMESPACE_MISSING, VOLUME_NAMESPACE_MISSING ->
                 new RequestRefused(BAD_REQUEST, refusal.message(ids));
 
+            // Quotas
+            case NAMESPACE_QUOTA_MISSING ->
+                words(ERROR, "namespace \"{namespace}\" using non-existent quota \"{quota}\"");
+
             // Node pools
             case POOL_NOT_FOUND -> words(ERROR, "node pool {pool} not found");
             case POOL_BUILT_IN -> words(ERROR, "deleting node pool \"{pool}\" is not allowed");

@@ -10,6 +10,7 @@ import dev.steppe.agent.api.PublicIds;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.fsm.Namespaces;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateContent;
@@ -29,7 +30,7 @@ final class SearchRoutes {
     private static final List<String> KINDS = List.of("jobs", "allocs", "evals", "deployment", "nodes");
     /** Searched only in their own context. */
     private static final List<String> NAMED_KINDS =
-            List.of("namespaces", "node_pools", "vars", "volumes", "host_volumes");
+            List.of("namespaces", "node_pools", "quotas", "vars", "volumes", "host_volumes");
 
     static final Field ALLOW_STALE = Field.inert("AllowStale", "the server that takes a search answers it");
 
@@ -96,6 +97,7 @@ final class SearchRoutes {
         return switch (kind) {
             case "namespaces" -> Namespaces.names(state.view()).stream();
             case "node_pools" -> NodePoolRoutes.pools(state.view()).keySet().stream();
+            case "quotas" -> Quota.TABLE.keys(state.view()).stream();
             case "vars" ->
                 state.view().keyValues(VariablePath.TABLE, "", Integer.MAX_VALUE).stream()
                         .map(row -> VariablePath.ofKey(row.key()))

@@ -29,7 +29,6 @@ final class UnservedRoutes {
             new Family("/v1/plugin", "this request for a plugin"),
             new Family("/v1/service", SERVICES),
             new Family("/v1/scaling/", "scaling policies"),
-            new Family("/v1/quota", "quotas"),
             new Family("/v1/sentinel/", "Sentinel policies"),
             new Family("/v1/recommendation", "recommendations"),
             new Family("/v1/agent/", "this request to an agent"),

@@ -1,9 +1,11 @@
 package dev.steppe.agent.json;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.QuotaShortage;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +27,14 @@ public final class FailureWriter {
         counts(node.putObject("ConstraintFiltered"), failure.filteredBy());
         node.put("NodesExhausted", failure.nodesExhausted());
         counts(node.putObject("ClassExhausted"), failure.detail().classExhausted());
-        counts(node.putObject("DimensionExhausted"), failure.exhaustedBy());
-        node.putArray("QuotaExhausted");
+        ObjectNode dimensions = node.putObject("DimensionExhausted");
+        counts(dimensions, failure.exhaustedBy());
+        ArrayNode quotaLimits = node.putArray("QuotaExhausted");
+        QuotaShortage shortage = failure.quotaShortage();
+        if (shortage != null) {
+            dimensions.remove(shortage.reason());
+            quotaLimits.add(shortage.detail());
+        }
         ObjectNode requests = node.putObject("ResourcesExhausted");
         if (failure.nodesExhausted() != 0 && job != null) {
             job.group(failure.group())

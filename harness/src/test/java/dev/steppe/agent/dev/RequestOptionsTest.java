@@ -233,7 +233,8 @@ final class RequestOptionsTest {
                 client.write("/v1/search", json("{'Prefix': 'fou', 'Context': 'vars'}"))
                         .path("Matches")
                         .toString());
-        assertTrue(refusal("PUT", "/v1/search", "{'Context': 'quotas'}").startsWith("400 Context must be all or"));
+        assertTrue(refusal("PUT", "/v1/search", "{'Context': 'recommendations'}")
+                .startsWith("400 Context must be all or"));
     }
 
     @Test

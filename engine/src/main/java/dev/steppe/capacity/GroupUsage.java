@@ -1,0 +1,51 @@
+package dev.steppe.capacity;
+
+import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.DeviceNames;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What one allocation of a group takes from a quota, before it is placed.
+ *
+ * @param least on any node
+ */
+public record GroupUsage(GroupResources resources, Usage least) {
+    /** {@code config}: with the overrides of the job's pool. */
+    public static GroupUsage of(TaskGroup group, SchedulerConfig config) {
+        int memoryMaxMb = config.memoryOversubscription() ? MemoryMax.of(group) : 0;
+        return new GroupUsage(GroupResources.of(group), Usage.of(group, memoryMaxMb));
+    }
+
+    /** Whether {@link #on} can differ from {@link #least}. */
+    public boolean dependsOnNode() {
+        return least.coreCount() != 0 || !least.devices().isEmpty();
+    }
+
+    /** With the CPU of the node's cores, and with the model of each device if the node leaves no choice. */
+    public Usage on(Node node) {
+        if (!dependsOnNode()) {
+            return least;
+        }
+        SortedMap<String, Long> devices = new TreeMap<>();
+        least.devices().forEach((name, thousandths) -> {
+            List<String> models = node.equipment().devices().stream()
+                    .map(DeviceGroup::id)
+                    .filter(model -> DeviceNames.covers(name, model))
+                    .toList();
+            devices.merge(models.size() == 1 ? models.get(0) : name, thousandths, Long::sum);
+        });
+        return new Usage(
+                resources.on(node).cpuMhz(),
+                least.coreCount(),
+                least.memoryMb(),
+                least.memoryMaxMb(),
+                least.unboundedCount(),
+                devices);
+    }
+}

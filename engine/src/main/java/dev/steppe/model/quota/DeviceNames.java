@@ -1,0 +1,35 @@
+package dev.steppe.model.quota;
+
+import dev.steppe.model.placement.Usage;
+import java.util.List;
+import java.util.Map;
+
+/** Names of devices: {@code type}, {@code vendor/type} or {@code vendor/type/model}. */
+public final class DeviceNames {
+    private DeviceNames() {}
+
+    /** Whether every device that {@code specific} names is also named by {@code general}. */
+    public static boolean covers(String general, String specific) {
+        List<String> parts = partsOf(specific);
+        return general.indexOf('/') < 0
+                ? general.equals(parts.get(parts.size() == 1 ? 0 : 1))
+                : (specific + "/").startsWith(general + "/");
+    }
+
+    /** The thousandths of the devices in {@code usage} that {@code name} covers. */
+    public static long thousandthsIn(Usage usage, String name) {
+        long sum = 0;
+        for (Map.Entry<String, Long> device : usage.devices().entrySet()) {
+            sum += covers(name, device.getKey()) ? device.getValue() : 0;
+        }
+        return sum;
+    }
+
+    static boolean isValid(String name) {
+        return !partsOf(name).contains("");
+    }
+
+    private static List<String> partsOf(String name) {
+        return List.of(name.split("/", 3));
+    }
+}

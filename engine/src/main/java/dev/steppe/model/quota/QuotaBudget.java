@@ -1,0 +1,115 @@
+package dev.steppe.model.quota;
+
+import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Usage;
+import java.math.BigDecimal;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one plan may still take from a quota. Planners, the queue and apply decide by this one rule: a plan may not
+ * raise any usage above its limit. A usage that is above its limit already may be kept, so that allocations can be
+ * replaced. Used by one thread.
+ */
+public final class QuotaBudget {
+    private final String quota;
+    private final QuotaLimit limit;
+    private final Usage before;
+    private Usage used;
+
+    /** The budget of a plan that begins with {@code used}. */
+    public QuotaBudget(String quota, QuotaLimit limit, Usage used) {
+        this.quota = quota;
+        this.limit = limit;
+        this.used = used;
+        before = used;
+    }
+
+    /** The name of the quota. */
+    public String quota() {
+        return quota;
+    }
+
+    /** The budget of a plan that begins after others have taken {@code taken}. */
+    public QuotaBudget after(Usage taken) {
+        return new QuotaBudget(quota, limit, used.plus(taken));
+    }
+
+    /** The plan places an allocation. */
+    public void take(Usage amounts) {
+        used = used.plus(amounts);
+    }
+
+    /** The plan stops an allocation. */
+    public void release(Usage amounts) {
+        used = used.minus(amounts);
+    }
+
+    /** The CPU that is left; Long.MAX_VALUE if it is unlimited. */
+    public long cpuMhzLeft() {
+        return left(limit.cpuMhz(), 1, before.cpuMhz(), used.cpuMhz());
+    }
+
+    /** The memory that is left; Long.MAX_VALUE if it is unlimited. */
+    public long memoryMbLeft() {
+        return left(limit.memoryMb(), 1, before.memoryMb(), used.memoryMb());
+    }
+
+    /** The first limit that {@code need} would exceed; null if it fits. */
+    public @Nullable QuotaShortage shortage(Usage need) {
+        if (need.coreCount() > left(limit.coreCount(), 1, before.coreCount(), used.coreCount())) {
+            return exhausted("cores", used.coreCount() + need.coreCount(), limit.coreCount());
+        }
+        if (need.cpuMhz() > cpuMhzLeft()) {
+            return exhausted("cpu", used.cpuMhz() + need.cpuMhz(), limit.cpuMhz());
+        }
+        if (need.memoryMb() > memoryMbLeft()) {
+            return exhausted("memory", used.memoryMb() + need.memoryMb(), limit.memoryMb());
+        }
+        if (limit.memoryMaxMb() != QuotaLimit.UNLIMITED
+                && need.unboundedCount() > Math.max(0, before.unboundedCount() - used.unboundedCount())) {
+            return new QuotaShortage(quota, "memory_max exhausted (a task has no memory limit)");
+        }
+        if (need.memoryMaxMb() > left(limit.memoryMaxMb(), 1, before.memoryMaxMb(), used.memoryMaxMb())) {
+            return exhausted("memory_max", used.memoryMaxMb() + need.memoryMaxMb(), limit.memoryMaxMb());
+        }
+        return need.devices().isEmpty() ? null : deviceShortage(need);
+    }
+
+    /** How many allocations that each need {@code need} fit, up to {@code countMax}. */
+    public int fittingCount(Usage need, int countMax) {
+        int low = 0;
+        int high = countMax;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (shortage(need.times(middle)) == null) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    private @Nullable QuotaShortage deviceShortage(Usage need) {
+        for (Map.Entry<String, Integer> device : limit.devices().entrySet()) {
+            String name = device.getKey();
+            long needed = DeviceNames.thousandthsIn(need, name);
+            long inUse = DeviceNames.thousandthsIn(used, name);
+            if (needed > left(device.getValue(), Usage.WHOLE_DEVICE, DeviceNames.thousandthsIn(before, name), inUse)) {
+                BigDecimal count = BigDecimal.valueOf(inUse + needed, 3).stripTrailingZeros();
+                return exhausted("device " + name, count.toPlainString(), device.getValue());
+            }
+        }
+        return null;
+    }
+
+    private static long left(int limit, long unit, long before, long used) {
+        return limit == QuotaLimit.UNLIMITED ? Long.MAX_VALUE : Math.max(0, Math.max(limit * unit, before) - used);
+    }
+
+    private QuotaShortage exhausted(String dimension, Object needed, int limit) {
+        return new QuotaShortage(
+                quota, dimension + " exhausted (" + needed + " needed > " + Math.max(0, limit) + " limit)");
+    }
+}

@@ -1,0 +1,244 @@
+package dev.steppe.queue;
+
+import static dev.steppe.queue.QueueWorld.batch;
+import static dev.steppe.queue.QueueWorld.node;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.DeviceAsk;
+import dev.steppe.model.job.need.TaskNeeds;
+import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.quota.QuotaLimit;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Quotas through apply, the planner and the queue. */
+final class QuotaTest {
+    private static final int CORE_MHZ = Resources.cores(1).memoryMib(1).cpuMhz();
+
+    private final QueueWorld world = new QueueWorld();
+
+    @BeforeEach
+    void assign() {
+        limit(QuotaLimit.NONE);
+        world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
+    }
+
+    @Test
+    void placesUpToTheQuotaAndSaysWhyTheRestWaits() {
+        world.register(node("n", 100));
+        limit(QuotaLimit.of(0, 250));
+        world.run(batch("job", 5, 1));
+        assertEquals(2, world.live().size());
+        assertEquals(List.of("quota q: memory exhausted (300 needed > 250 limit)"), reasons());
+        assertEquals(List.of(), QueueReport.of(world.view(), null).demand(), "more nodes would not help");
+
+        limit(QuotaLimit.of(0, 500));
+        assertEquals(5, world.live().size());
+        assertEquals(List.of(), world.blocked());
+    }
+
+    @Test
+    void applyRefusesThePlanThatLostTheRaceForASharedQuota() {
+        world.register(node("n", 100));
+        world.write(Quota.ASSIGNMENTS.put("other", "q", Command.ANY_INDEX));
+        limitCores(3);
+        world.submit(batch("first", 2, 1));
+        world.submit(batch("second", 2, 1).toBuilder()
+                .key(new JobKey("other", "second"))
+                .build());
+        IntStream.of(0, 0, 1, 2, 1, 2).forEach(world::step); // Both are planned before either is committed.
+        assertEquals(2, world.attemptCount());
+        assertEquals(3, world.live().size());
+        world.settle();
+        assertEquals(3, world.attemptCount());
+        assertEquals(1, world.blocked().size());
+    }
+
+    @Test
+    void oneEndWakesOneJobAndWritesOnlyItsPlan() {
+        world.register(node("a", 100), node("b", 100));
+        limitCores(1);
+        IntStream.range(0, 50).forEach(i -> world.run(batch("w" + i, 1, 1)));
+        long index = world.view().index();
+        int attemptCount = world.attemptCount();
+        world.finish("w0");
+        assertEquals(Set.of("w1"), world.running());
+        assertEquals(attemptCount + 1, world.attemptCount());
+        assertEquals(index + 3, world.view().index(), "the report, the plan and its conclusion");
+    }
+
+    @Test
+    void theFirstJobGetsTheQuotaEvenIfOnlyALaterNodeSuitsIt() {
+        world.register(node("a", 100), node("b", 100));
+        limitCores(1);
+        Job choosy = batch("choosy", 1, 1);
+        TaskGroup onB = choosy.groups()
+                .get(0)
+                .withConstraints(List.of(new Constraint("${node.unique.id}", Constraint.Operator.EQUAL, "b")));
+        world.run(batch("running", 1, 1), choosy.withGroups(List.of(onB)), batch("later", 1, 1));
+        world.finish("running");
+        assertEquals(Set.of("choosy"), world.running());
+    }
+
+    @Test
+    void anArrivalDoesNotTakeWhatWasGrantedToAWaitingJob() {
+        world.register(node("a", 100), node("b", 100));
+        limitCores(1);
+        world.run(batch("running", 1, 1), batch("waiting", 1, 1));
+        world.end(world.live("running").get(0));
+        world.submit(batch("arrival", 1, 1));
+        IntStream.of(0, 0, 2, 2).forEach(world::step); // The arrival is planned first.
+        world.settle();
+        assertEquals(Set.of("waiting"), world.running());
+    }
+
+    @Test
+    void aNamespaceAboveItsLimitKeepsReplacesAndShrinksWhatItHas() {
+        world.register(node("n", 100));
+        world.run(batch("job", 3, 2));
+        limitCores(1);
+        assertEquals(3, world.live().size());
+
+        world.run(batch("job", 3, 3));
+        assertEquals(List.of(0L, 0L, 0L), versions(), "larger allocations wait, and the old ones stay");
+        world.run(batch("job", 4, 1.75));
+        assertEquals(List.of(2L, 2L, 2L), versions());
+    }
+
+    @Test
+    void aRollingUpdateBeginsAlthoughMissingAllocationsWaitForTheQuota() {
+        world.register(node("n", 100));
+        limitCores(4);
+        world.run(batch("job", 4, 2).withType(JobType.SERVICE));
+        assertEquals(List.of(0L, 0L), versions());
+        world.run(batch("job", 4, 1).withType(JobType.SERVICE));
+        assertEquals(List.of(0L, 1L, 1L), versions(), "one replacement, and a missing one in the room that it left");
+    }
+
+    @Test
+    void aSystemJobRunsOnAsManyNodesAsTheQuotaAllows() {
+        world.register(node("a", 4), node("b", 4), node("c", 4));
+        limitCores(2);
+        world.run(batch("system", 1, 1).withType(JobType.SYSTEM));
+        assertEquals(2, world.live().size());
+        assertEquals(1, reasons().size());
+        limitCores(3);
+        assertEquals(3, world.live().size());
+    }
+
+    @Test
+    void aJobHoldsNodesOnlyWhileItsQuotaHasRoom() {
+        world.register(node("n", 4));
+        world.reserve(new ReservationConfig(0, true));
+        limitCores(3);
+        Job other = batch("other", 1, 1).toBuilder()
+                .key(new JobKey("free", "other"))
+                .build();
+        world.run(other, batch("large", 1, 4));
+        assertEquals(Map.of(), world.reservations());
+        limitCores(4);
+        assertEquals(Map.of("n", "large"), world.reservations());
+
+        world.run(batch("urgent", 1, 1).withPriority(90));
+        assertEquals(Map.of(), world.reservations());
+        world.finish("urgent");
+        world.pass(ReservationTracker.REVIEW_MS);
+        world.settle();
+        assertEquals(Map.of("n", "large"), world.reservations());
+    }
+
+    @Test
+    void takesDevicesOfAModelThatTheQuotaStillAllows() {
+        world.register(withGpus("a", "acme"), withGpus("b", "zeta"));
+        limit(QuotaLimit.NONE.withDevices("acme/gpu", 1).withDevices("zeta/gpu/g1", 2));
+        world.run(needing("job", 4, new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", 1, 0, List.of(), List.of())))));
+        assertEquals(
+                List.of("a", "b", "b"),
+                world.live().stream().map(Allocation::nodeId).toList());
+        assertEquals(1, reasons().size());
+    }
+
+    @Test
+    void countsMemoryLimitsWhereMemoryIsOversubscribed() {
+        world.register(node("n", 100));
+        SchedulerConfig config = world.view().config();
+        world.apply(new Command.SetSchedulerConfig(
+                new SchedulerConfig(config.algorithm(), config.preemption(), true, false, false)));
+        limit(new QuotaLimit(0, 0, 0, 1_000, new TreeMap<>()));
+        world.run(
+                needing("bounded", 3, new TaskNeeds(0, 400, 0, List.of())),
+                needing("unbounded", 1, new TaskNeeds(0, -1, 0, List.of())));
+        assertEquals(
+                List.of(
+                        "quota q: memory_max exhausted (1200 needed > 1000 limit)",
+                        "quota q: memory_max exhausted (a task has no memory limit)"),
+                reasons());
+    }
+
+    @Test
+    void refusesToDeleteAQuotaInUseAndToAssignAMissingOne() {
+        for (Command.WriteKeyValues.Write write : List.of(
+                Quota.TABLE.delete("q", Command.ANY_INDEX), Quota.ASSIGNMENTS.put("b", "missing", Command.ANY_INDEX))) {
+            assertInstanceOf(CommandOutcome.Refused.class, world.apply(new Command.WriteKeyValues(List.of(write))));
+        }
+        world.write(Quota.ASSIGNMENTS.delete("default", Command.ANY_INDEX));
+        world.write(Quota.TABLE.delete("q", Command.ANY_INDEX));
+    }
+
+    private void limit(QuotaLimit limit) {
+        world.write(Quota.TABLE.put("q", Quota.of(limit), Command.ANY_INDEX));
+        world.settle();
+    }
+
+    private void limitCores(int count) {
+        limit(QuotaLimit.of(count * CORE_MHZ, 0));
+    }
+
+    private List<String> reasons() {
+        return world.blocked().stream()
+                .map(Evaluation::failures)
+                .map(failures -> failures.get(0).quotaShortage().reason())
+                .toList();
+    }
+
+    private List<Long> versions() {
+        return world.live().stream().map(live -> live.origin().jobVersion()).toList();
+    }
+
+    private static Job needing(String id, int count, TaskNeeds needs) {
+        Task task = Task.of("t", "exec", Resources.cores(1).memoryMib(100));
+        return Job.batch(id, TaskGroup.of("g", count, task.with(needs, task.life())));
+    }
+
+    private static Node withGpus(String id, String vendor) {
+        List<DeviceGroup.Instance> gpus = IntStream.range(0, 4)
+                .mapToObj(i -> new DeviceGroup.Instance("gpu" + i, true))
+                .toList();
+        List<DeviceGroup> devices = List.of(new DeviceGroup(vendor, "gpu", "g1", gpus, new TreeMap<>()));
+        return node(id, 100).toBuilder()
+                .equipment(Equipment.PLAIN.toBuilder().devices(devices).build())
+                .build();
+    }
+}
