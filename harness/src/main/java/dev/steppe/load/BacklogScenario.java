@@ -3,13 +3,17 @@ package dev.steppe.load;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.load.LoadOptions.Pace;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.state.StateView;
 import dev.steppe.workload.FleetGenerator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A full fleet with a queue of jobs of one allocation. An operation: a node reports that a job has ended, and a waiting
@@ -36,16 +40,26 @@ final class BacklogScenario implements Scenario {
 
     @Override
     public void prepare(LoadRegion region) throws OperatingFault {
-        region.place(this::next, options.nodes() * JOBS_PER_NODE + options.standingCount(), 1, new Pace.AsAccepted());
+        int allCount = options.nodes() * JOBS_PER_NODE + options.standingCount();
+        region.place(count -> new Submission.OfJob(nextJob()), allCount, 1, new Pace.AsAccepted());
     }
 
     @Override
     public void refill(LoadRegion region, int wantedCount) throws OperatingFault {
-        region.place(this::next, Math.min(wantedCount, ROUND_MAX_COUNT), 1, new Pace.AsAccepted());
+        List<Job> jobs = Stream.generate(this::nextJob)
+                .limit(Math.min(wantedCount, ROUND_MAX_COUNT))
+                .toList();
+        region.submit(jobs);
+        region.await(view -> jobs.stream().allMatch(job -> isWaiting(view, job.key())), "the new jobs to be queued");
     }
 
-    private Submission next(int count) {
-        return new Submission.OfJob(Job.batch(PREFIX + "-" + jobCount++, GROUP));
+    private static boolean isWaiting(StateView view, JobKey job) {
+        return view.evaluationsOfJob(job).stream()
+                .anyMatch(evaluation -> evaluation.status() == Evaluation.Status.BLOCKED);
+    }
+
+    private Job nextJob() {
+        return Job.batch(PREFIX + "-" + jobCount++, GROUP);
     }
 
     @Override
