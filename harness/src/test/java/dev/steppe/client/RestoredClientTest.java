@@ -322,13 +322,15 @@ final class RestoredClientTest {
             AllocationId id = fixture.run(job("batch", script("main", "exit 0", "")), "web", Held.NONE);
             fixture.await(id, ClientStatus.COMPLETE);
             fixture.forget(id);
+            Eventually.equal(0L, () -> {
+                try (Stream<Path> left = Files.list(directory.resolve("state"))) {
+                    return left.count();
+                }
+            });
             fixture.restart(() -> {});
             assertEquals(
                     Set.of(),
                     fixture.client().allocations().toCompletableFuture().get());
-            try (Stream<Path> left = Files.list(directory.resolve("state"))) {
-                assertEquals(0, left.count());
-            }
         }
     }
 }
