@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.base.InvariantBroken;
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.ConditionParser;
@@ -19,6 +20,7 @@ import dev.steppe.rank.score.GroupRequestCache;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +46,13 @@ final class DemandReader {
     List<Demand> demandsOf(Waiter waiter, StateView view) {
         List<Demand> demands = new ArrayList<>(1);
         JobVersion job = view.job(waiter.job);
-        if (job != null && !job.stopped()) {
+        if (job != null && !job.stopped() && !hasFailedToPlan(waiter.row)) {
             try {
                 new JobDemands(waiter, job, view).addTo(demands);
-            } catch (IllegalArgumentException | ArithmeticException unreadable) {
+                demands.forEach(demand -> feasibility(Objects.requireNonNull(demand.needs), view));
+            } catch (InvariantBroken broken) {
+                throw broken;
+            } catch (RuntimeException unreadable) {
                 demands.clear(); // Rows outlive the rules that accepted them; the planner reports what is wrong.
             }
         }
@@ -66,6 +71,13 @@ final class DemandReader {
     /** Whether the planner of the evaluation gave no account of nodes: it threw, or the fleet was empty. */
     static boolean isUnexplained(Evaluation row) {
         return row.blockage().classes().isEmpty() && row.blockage().least().equals(Resources.NONE);
+    }
+
+    /** What has thrown on a planner must not run on the leader agent, where it would stop the server. */
+    private static boolean hasFailedToPlan(Evaluation row) {
+        return isUnexplained(row)
+                && !row.blockage().escaped()
+                && row.failures().stream().anyMatch(failure -> failure.nodesEvaluated() > 0);
     }
 
     /** How many allocations of the group the blocked evaluation {@code row} of the job waits with. */
@@ -117,8 +129,14 @@ final class DemandReader {
             versions = mayNeedOlder ? view.jobVersions(waiter.job) : List.of(current);
             boolean isRunning = allocations.stream().anyMatch(allocation -> !allocation.isTerminal());
             Job job = current.spec();
+            // An update that was not due when the job blocked may be by now.
+            boolean isOutdated = allocations.stream()
+                    .anyMatch(allocation ->
+                            !allocation.isTerminal() && allocation.origin().jobVersion() != current.version());
             boolean mayReplace = isRunning
-                    && (job.allAtOnce() || waiter.row.blockage().least().equals(Resources.NONE));
+                    && (isOutdated
+                            || job.allAtOnce()
+                            || waiter.row.blockage().least().equals(Resources.NONE));
             reclaim = new ReclaimRule(
                     view.config().preemption().isAllowedFor(job.type()) ? job.priority() : 0,
                     mayReplace ? waiter.job : null);
