@@ -41,8 +41,8 @@ final class ArchitectureTest {
                     model.retention  | DETERMINISTIC | model.placement
                     model.rollout    | DETERMINISTIC | model.job model.placement
                     model.refusal    | DETERMINISTIC | model.job model.placement
-                    api              | IO            | model.* raft.api transport.tls
                     model.volume     | DETERMINISTIC | model.job model.placement
+                    api              | IO            | model.* raft.api transport.tls
                     model.keyvalue   | DETERMINISTIC | model.job
                     command          | DETERMINISTIC | model.*
                     codec            | DETERMINISTIC | model.* command

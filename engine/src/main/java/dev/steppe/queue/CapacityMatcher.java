@@ -3,6 +3,7 @@ package dev.steppe.queue;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -37,6 +38,9 @@ final class CapacityMatcher {
 
     /** Nodes whose next demand must wait until the jobs ahead of it under its quota have seen the other nodes. */
     private final PriorityQueue<Turn> turns = new PriorityQueue<>(Turn.ORDER);
+
+    /** Waiters under a quota whose rolling update has allocations left to replace. */
+    private final TreeSet<Waiter> updating = new TreeSet<>(Waiter.ORDER);
 
     private StateView view;
 
@@ -149,6 +153,12 @@ final class CapacityMatcher {
         }
         while (!turns.isEmpty()) {
             offer(turns.poll().offering(), nowMs);
+        }
+        for (Waiter waiter : updating) {
+            // A missing allocation holds up replacements only while the quota has room for it.
+            if (!waiter.isWoken && quotas.isNewlyShortFor(waiter)) {
+                wake.accept(waiter.evalId);
+            }
         }
     }
 
@@ -278,6 +288,9 @@ final class CapacityMatcher {
                 mounting.add(waiter);
             }
         }
+        if (quotas.limits(waiter) && isUpdating(waiter)) {
+            updating.add(waiter);
+        }
         reservations.notePriority(waiter.position.priority());
         reservations.update(waiter);
     }
@@ -304,6 +317,15 @@ final class CapacityMatcher {
             }
         }
         mounting.remove(waiter);
+        updating.remove(waiter);
+    }
+
+    private boolean isUpdating(Waiter waiter) {
+        JobVersion version = waiter.version;
+        return version != null
+                && version.spec().type() == JobType.SERVICE
+                && view.allocationsOfJob(waiter.job).stream()
+                        .anyMatch(row -> !row.isTerminal() && row.origin().jobVersion() != version.version());
     }
 
     private boolean hasOtherVersion(Waiter waiter) {

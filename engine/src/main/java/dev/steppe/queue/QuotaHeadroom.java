@@ -33,6 +33,8 @@ final class QuotaHeadroom {
         private Usage granted = Usage.NONE;
         /** The view in which an allocation under the quota last ended. */
         private long freedIndex;
+        /** The view in which its usage last changed, as far as is known. */
+        private long changedIndex = view.index();
         /** Whether it may have kept a demand from a node since all nodes were offered. */
         private boolean hasRefused;
 
@@ -75,7 +77,10 @@ final class QuotaHeadroom {
                 account.freedIndex = after.index();
                 account.onGrowth();
             }
-            hasChanged |= account != null && !before.quotaUsage(account.name).equals(after.quotaUsage(account.name));
+            if (account != null && !before.quotaUsage(account.name).equals(after.quotaUsage(account.name))) {
+                account.changedIndex = after.index();
+                hasChanged = true;
+            }
         }
         return hasChanged;
     }
@@ -150,6 +155,14 @@ final class QuotaHeadroom {
                 || !failedUnder
                         .grantedBefore(account.name, waiter.job, waiter.position)
                         .equals(Usage.NONE);
+    }
+
+    /** Whether the quota lacks room for some allocations of the waiter, and its last planner saw another usage. */
+    boolean isNewlyShortFor(Waiter waiter) {
+        Claims failedUnder = waiter.failedUnder;
+        Account account = Objects.requireNonNull(accountOf(waiter.job.namespace()));
+        return (failedUnder == null || failedUnder.viewIndex() < account.changedIndex)
+                && waiter.demands.stream().anyMatch(demand -> admittedCount(demand) < demand.count);
     }
 
     /** Counts one allocation of the demand on {@code node} as granted; with {@code count} -1, as placed. */

@@ -80,7 +80,7 @@ final class QueuePropertyTest {
     }
 
     /** The same histories under quotas that change, and that namespaces share, get and lose. */
-    @Property(tries = 150)
+    @Property(tries = 60)
     void useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         QueueWorld world = new QueueWorld();

@@ -138,6 +138,17 @@ final class QuotaTest {
     }
 
     @Test
+    void aRollingUpdateGoesOnOnceItsMissingAllocationWaitsForTheQuotaInsteadOfANode() {
+        world.register(node("n", 4));
+        world.run(
+                batch("job", 3, 2).withType(JobType.SERVICE),
+                batch("job", 3, 1.5).withType(JobType.SERVICE));
+        assertEquals(List.of(0L, 0L), versions());
+        limitCores(4);
+        assertEquals(List.of(0L, 1L), versions());
+    }
+
+    @Test
     void aSystemJobRunsOnAsManyNodesAsTheQuotaAllows() {
         world.register(node("a", 4), node("b", 4), node("c", 4));
         limitCores(2);

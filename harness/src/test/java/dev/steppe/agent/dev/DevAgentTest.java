@@ -444,6 +444,9 @@ final class DevAgentTest {
         client.write("/v1/jobs", ApiJobs.batch("x-times", "\"Periodic\": {\"Spec\": \"0 3 1 1 *\"},"));
         deployed(ApiJobs.service("x-regions", 1, 1, "\"Multiregion\": {\"Regions\": [{\"Name\": \"east\"}]},"));
         client.write("/v1/job/x-form/scale", "{\"Target\": {\"Group\": \"app\"}, \"Message\": \"noted\"}");
+        client.write(
+                "/v1/quota",
+                "{\"Name\": \"form\", \"Limits\": [{\"Region\": \"east\", \"RegionLimit\": {\"CPU\": 1}}]}");
         client.write("/v1/var/x/form", "{\"Items\": {\"name\": \"value\"}}");
         String node = client.read("/v1/nodes").at("/0/ID").asText();
         client.write(
@@ -459,6 +462,8 @@ final class DevAgentTest {
         rows.put("/v1/job", "/v1/jobs");
         rows.put("/v1/var", "/v1/vars");
         rows.put("/v1/namespace", "/v1/namespaces");
+        rows.put("/v1/quota", "/v1/quotas");
+        rows.put("/v1/quota/usage", "/v1/quotas");
         rows.put("/v1/volume/host", "/v1/volumes");
         SchemaCheck check = new SchemaCheck(document);
         int answerCount = 0;
