@@ -16,9 +16,11 @@ import dev.steppe.model.placement.QueueStatus.Place;
 import dev.steppe.model.placement.QueueStatus.Reserved;
 import dev.steppe.model.placement.QueueStatus.Shape;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
+import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.queue.QuotaForecast.WaitingGroup;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,11 +30,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ObjIntConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the queue for people, from a view. The cost grows with the number of open evaluations. Any thread. */
@@ -47,112 +51,146 @@ public final class QueueReport {
             .reversed();
 
     private final StateView view;
-    private final SortedMap<String, List<Entry>> byPool = new TreeMap<>();
+    private final SortedMap<String, Integer> weights;
+    private final QuotaForecast quotas;
 
-    /** {@code counts}: how many allocations of each group wait, in the order of the job. */
-    private record Entry(Evaluation row, Job job, QueuePosition position, List<Integer> counts) {
-        /** More nodes would not help such a group. */
-        boolean waitsForQuota(TaskGroup group) {
-            return row.failures().stream()
-                    .anyMatch(failure -> failure.quotaShortage() != null
-                            && (job.allAtOnce() || failure.group().equals(group.name())));
+    /** A job that waits with the blocked evaluation {@code row}; null for a job that is only planned. */
+    private record Entry(@Nullable Evaluation row, Job job, QueuePosition position) {
+        JobKey key() {
+            return job.key();
         }
 
-        void forEachWaiting(ObjIntConsumer<TaskGroup> action) {
-            for (int i = 0; i < counts.size(); i++) {
-                if (counts.get(i) > 0) {
-                    action.accept(job.groups().get(i), counts.get(i));
-                }
-            }
+        String pool() {
+            return job.nodePool().isEmpty() ? Job.DEFAULT_POOL : job.nodePool();
         }
     }
 
     private QueueReport(StateView view) {
         this.view = view;
-        Map<JobKey, Evaluation> newest = new LinkedHashMap<>(); // an older one is about to be canceled
-        view.forEachOpenEvaluation(row -> {
-            if (row.status() == Evaluation.Status.BLOCKED) {
-                newest.put(row.job(), row);
-            }
-        });
-        for (Evaluation row : newest.values()) {
-            JobVersion job = view.job(row.job());
-            if (job != null && !job.stopped()) {
-                List<Integer> counts = job.spec().groups().stream()
-                        .map(group -> DemandReader.waitingCount(row, job, group, view))
-                        .toList();
-                byPool.computeIfAbsent(poolOf(job.spec()), unused -> new ArrayList<>())
-                        .add(new Entry(row, job.spec(), QueuePosition.of(row), counts));
-            }
-        }
-        SortedMap<String, Integer> weights = QueueSettings.of(view).weights();
-        byPool.values().forEach(entries -> entries.sort(Comparator.comparing(Entry::position)));
-        if (!weights.isEmpty()) {
-            byPool.replaceAll((pool, entries) -> inTurns(entries, new Shares(weights, view)));
-        }
+        weights = QueueSettings.of(view).weights();
+        quotas = new QuotaForecast(view);
     }
 
     /** The queue in {@code view}; {@code leaders} is what the leader shows its planners, null on other servers. */
     public static QueueStatus of(StateView view, @Nullable QueueView leaders) {
         QueueReport report = new QueueReport(view);
-        Map<JobKey, Reserved> reserved = leaders == null ? Map.of() : reservedIn(leaders);
+        SortedMap<String, List<Entry>> byPool = new TreeMap<>();
+        report.forEachEntry(entry -> byPool.computeIfAbsent(entry.pool(), unused -> new ArrayList<>())
+                .add(entry));
+        Map<JobKey, Reserved> reserved = reservedIn(leaders);
         List<WaitingJob> jobs = new ArrayList<>();
         List<QueueStatus.Demand> demand = new ArrayList<>();
-        report.byPool.forEach((pool, entries) -> {
+        byPool.forEach((pool, unordered) -> {
+            List<Entry> entries = report.inOrder(unordered);
             for (int i = 0; i < entries.size(); i++) {
-                Entry entry = entries.get(i);
-                Reserved held = reserved.getOrDefault(entry.job().key(), Reserved.NONE);
-                jobs.add(report.describe(entry, new Place(pool, i + 1, entries.size()), held));
+                jobs.add(report.describe(entries.get(i), new Place(pool, i + 1, entries.size()), reserved));
             }
-            demand.addAll(demandOf(pool, entries));
+            demand.addAll(report.demandOf(pool, entries));
         });
         return new QueueStatus(view.index(), jobs, demand);
     }
 
+    /** One job of {@link #of}; empty if it does not wait. The other jobs are only counted. */
+    public static Optional<WaitingJob> ofJob(JobKey job, StateView view, @Nullable QueueView leaders) {
+        QueueReport report = new QueueReport(view);
+        return Optional.ofNullable(blockedOf(job, view))
+                .map(report::entryOf)
+                .map(entry -> report.describe(entry, report.placeOf(entry), reservedIn(leaders)));
+    }
+
     /** The place that {@code job} has in the queue, or would get if it began to wait now. */
     public static Place placeOf(Job job, StateView view) {
-        String pool = poolOf(job);
-        List<Entry> entries = new QueueReport(view).byPool.getOrDefault(pool, List.of());
-        int aheadCount = 0;
-        int otherCount = 0;
-        boolean isPassed = false;
-        for (Entry entry : entries) {
-            if (entry.job().key().equals(job.key())) {
-                isPassed = entry.position().priority() == job.priority();
-            } else {
-                otherCount++;
-                aheadCount += (!isPassed && entry.position().priority() >= job.priority()) ? 1 : 0;
-            }
-        }
-        return new Place(pool, aheadCount + 1, otherCount + 1);
+        return new QueueReport(view).placeOf(new Entry(null, job, positionOf(job, view)));
     }
 
     /** The position from which {@code job} competes for claimed nodes if it is submitted now. */
     public static QueuePosition positionOf(Job job, StateView view) {
-        for (Evaluation row : view.evaluationsOfJob(job.key())) {
-            if (row.status() == Evaluation.Status.BLOCKED) {
-                return new QueuePosition(job.priority(), QueuePosition.of(row).firstEvalId());
+        Evaluation row = blockedOf(job.key(), view);
+        return row == null
+                ? QueuePosition.lastOf(job.priority())
+                : new QueuePosition(job.priority(), QueuePosition.of(row).firstEvalId());
+    }
+
+    /** The newest blocked evaluation of the job; an older one is about to be canceled. */
+    private static @Nullable Evaluation blockedOf(JobKey job, StateView view) {
+        Evaluation newest = null;
+        for (Evaluation row : view.evaluationsOfJob(job)) {
+            if (row.status() == Evaluation.Status.BLOCKED && (newest == null || row.id() > newest.id())) {
+                newest = row;
             }
         }
-        return QueuePosition.lastOf(job.priority());
+        return newest;
+    }
+
+    private @Nullable Entry entryOf(Evaluation blocked) {
+        JobVersion job = view.job(blocked.job());
+        return job == null || job.stopped() ? null : new Entry(blocked, job.spec(), QueuePosition.of(blocked));
+    }
+
+    private void forEachEntry(Consumer<Entry> action) {
+        view.forEachOpenEvaluation(row -> {
+            Evaluation newest = row.status() == Evaluation.Status.BLOCKED ? blockedOf(row.job(), view) : null;
+            Entry entry = newest != null && newest.id() == row.id() ? entryOf(row) : null;
+            if (entry != null) {
+                action.accept(entry);
+            }
+        });
+    }
+
+    private Place placeOf(Entry wanted) {
+        List<Entry> entries = new ArrayList<>();
+        forEachEntry(entry -> {
+            if (entry.pool().equals(wanted.pool()) && !entry.key().equals(wanted.key())) {
+                entries.add(entry);
+            }
+        });
+        entries.add(wanted);
+        long aheadCount = weights.isEmpty()
+                ? entries.stream()
+                        .filter(entry -> entry.position().isBefore(wanted.position()))
+                        .count()
+                : inOrder(entries).stream()
+                        .takeWhile(entry -> !entry.key().equals(wanted.key()))
+                        .count();
+        return new Place(wanted.pool(), (int) aheadCount + 1, entries.size());
+    }
+
+    private List<WaitingGroup> groupsOf(Entry entry) {
+        Evaluation row = entry.row();
+        JobVersion version = view.job(entry.key());
+        List<WaitingGroup> groups = new ArrayList<>(1);
+        for (TaskGroup group : entry.job().groups()) {
+            int count = row == null || version == null
+                    ? group.count()
+                    : DemandReader.waitingCount(row, version, group, view);
+            if (count > 0) {
+                groups.add(new WaitingGroup(group, count));
+            }
+        }
+        return groups;
+    }
+
+    private List<Entry> inOrder(List<Entry> entries) {
+        entries.sort(Comparator.comparing(Entry::position));
+        return weights.isEmpty() ? entries : inTurns(entries, new Shares(weights, view));
     }
 
     /** The order if each job started whole when its turn came, and nothing ended meanwhile. */
-    private static List<Entry> inTurns(List<Entry> byPosition, Shares shares) {
+    private List<Entry> inTurns(List<Entry> byPosition, Shares shares) {
         SortedMap<String, ArrayDeque<Entry>> byNamespace = new TreeMap<>();
         byPosition.forEach(entry -> byNamespace
-                .computeIfAbsent(entry.job().key().namespace(), unused -> new ArrayDeque<>())
+                .computeIfAbsent(entry.key().namespace(), unused -> new ArrayDeque<>())
                 .add(entry));
         PriorityQueue<ArrayDeque<Entry>> turns = new PriorityQueue<>((left, right) -> shares.compare(
-                left.getFirst().job().key(), left.getFirst().position(),
-                right.getFirst().job().key(), right.getFirst().position()));
+                left.getFirst().key(), left.getFirst().position(),
+                right.getFirst().key(), right.getFirst().position()));
         turns.addAll(byNamespace.values());
         List<Entry> ordered = new ArrayList<>(byPosition.size());
         while (!turns.isEmpty()) {
             ArrayDeque<Entry> next = turns.poll();
             Entry entry = next.removeFirst();
             ordered.add(entry);
-            entry.forEachWaiting((group, count) -> shares.add(entry.job().key(), group, count));
+            groupsOf(entry).forEach(waiting -> shares.add(entry.key(), waiting.group(), waiting.count()));
             if (!next.isEmpty()) {
                 turns.add(next);
             }
@@ -160,8 +198,9 @@ public final class QueueReport {
         return ordered;
     }
 
-    private WaitingJob describe(Entry entry, Place place, Reserved reserved) {
-        Evaluation row = entry.row();
+    private WaitingJob describe(Entry entry, Place place, Map<JobKey, Reserved> reserved) {
+        Evaluation row = Objects.requireNonNull(entry.row());
+        List<WaitingGroup> groups = groupsOf(entry);
         Blockage.Since since = row.blockage().since();
         return new WaitingJob(
                 row.job(),
@@ -170,14 +209,18 @@ public final class QueueReport {
                 since.equals(Blockage.Since.UNKNOWN)
                         ? view.timeline().writtenMs(row.createIndex())
                         : view.timeline().wallMs(since.logTimeMs()),
-                entry.counts().stream().mapToInt(count -> count).sum(),
-                waitsFor(row),
-                reserved);
+                groups.stream().mapToInt(WaitingGroup::count).sum(),
+                waitsFor(row, quotas.shortage(entry.job(), groups, row)),
+                reserved.getOrDefault(row.job(), Reserved.NONE));
     }
 
-    private static List<String> waitsFor(Evaluation row) {
+    private static List<String> waitsFor(Evaluation row, @Nullable QuotaShortage shortage) {
         Set<String> reasons = new LinkedHashSet<>(row.blockage().missing());
         for (GroupFailure failure : row.failures()) {
+            if (failure.quotaShortage() != null) {
+                reasons.add(shortage == null ? "a node with room" : shortage.reason());
+                continue;
+            }
             if (failure.nodesEvaluated() == 0) {
                 reasons.add("a ready node in its datacenters");
             } else if (failure.exhaustedBy().isEmpty()) {
@@ -188,18 +231,18 @@ public final class QueueReport {
                     .keySet()
                     .forEach(reason -> reasons.add(Claims.isReason(reason) ? "its turn" : reason));
         }
+        if (shortage != null) {
+            reasons.add(shortage.reason());
+        }
         return reasons.isEmpty() ? List.of("another attempt") : List.copyOf(reasons);
     }
 
-    private static Collection<QueueStatus.Demand> demandOf(String pool, List<Entry> entries) {
+    private Collection<QueueStatus.Demand> demandOf(String pool, List<Entry> entries) {
         SortedMap<Shape, QueueStatus.Demand> byShape = new TreeMap<>(LARGEST_FIRST);
         for (Entry entry : entries) {
             Map<Shape, Integer> ofJob = new LinkedHashMap<>();
-            entry.forEachWaiting((group, count) -> {
-                if (!entry.waitsForQuota(group)) {
-                    ofJob.merge(shapeOf(group), count, Integer::sum);
-                }
-            });
+            quotas.admit(entry.job(), groupsOf(entry), Objects.requireNonNull(entry.row()))
+                    .forEach(admitted -> ofJob.merge(shapeOf(admitted.group()), admitted.count(), Integer::sum));
             ofJob.forEach((shape, count) -> byShape.merge(
                     shape,
                     new QueueStatus.Demand(pool, shape, count, 1),
@@ -220,7 +263,10 @@ public final class QueueReport {
         return new Shape(resources.shares(), resources.coreCount(), devices);
     }
 
-    private static Map<JobKey, Reserved> reservedIn(QueueView leaders) {
+    private static Map<JobKey, Reserved> reservedIn(@Nullable QueueView leaders) {
+        if (leaders == null) {
+            return Map.of();
+        }
         StateView view = leaders.view();
         SortedMap<JobKey, SortedMap<String, Long>> startsMs = new TreeMap<>();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
@@ -241,9 +287,5 @@ public final class QueueReport {
             reserved.put(job, new Reserved(List.copyOf(byNode.keySet()), startMs));
         });
         return reserved;
-    }
-
-    private static String poolOf(Job job) {
-        return job.nodePool().isEmpty() ? Job.DEFAULT_POOL : job.nodePool();
     }
 }

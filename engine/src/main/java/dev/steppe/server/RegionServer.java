@@ -178,6 +178,11 @@ public final class RegionServer implements AutoCloseable {
         return QueueReport.of(view(), queueView());
     }
 
+    /** One job of {@link #queue()}, for less work; empty if it does not wait. Any thread. */
+    public Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
+        return QueueReport.ofJob(job, view(), queueView());
+    }
+
     @Nullable
     QueueView queueView() {
         return parts.leader().queueView();

@@ -108,6 +108,43 @@ final class EngineQueueTest {
         accept(engine.deleteQuota("team"));
     }
 
+    @Test
+    void forecastsThePlaceOfAPlannedJobByItsShare() {
+        run(job("first", 4), job("old", 1), job("older", 1));
+        accept(engine.setWeight("other", 2));
+        DryRun planned = await(engine.explain(job("new", 1).named(new JobKey("other", "new"), "new")));
+        assertEquals(new QueueStatus.Place("default", 1, 3), planned.queuePlace());
+    }
+
+    /** The fleet stays full, so neither job is planned again when the limit changes. */
+    @Test
+    void countsAsDemandWhatTheQuotaHasRoomForNow() {
+        accept(engine.putQuota("team", QuotaLimit.of(QuotaLimit.UNLIMITED, 1_024)));
+        accept(engine.assignQuota("default", "team"));
+        run(job("first", 4), job("second", 1), job("third", 1));
+        assertEquals(0, demandedCount());
+
+        accept(engine.putQuota("team", QuotaLimit.of(QuotaLimit.UNLIMITED, 2_048)));
+        assertEquals(1, demandedCount());
+        assertEquals(List.of("a node with room"), engine.queue().jobs().get(0).waitsFor());
+        accept(engine.assignQuota("default", null));
+        assertEquals(2, demandedCount());
+
+        run(job("fourth", 1));
+        accept(engine.putQuota("team", QuotaLimit.of(QuotaLimit.UNLIMITED, 1_024)));
+        accept(engine.assignQuota("default", "team"));
+        assertEquals(0, demandedCount());
+        assertEquals(
+                List.of("cpu", "quota team: memory exhausted (2048 needed > 1024 limit)"),
+                engine.queue().jobs().get(2).waitsFor());
+    }
+
+    private long demandedCount() {
+        return engine.queue().demand().stream()
+                .mapToLong(QueueStatus.Demand::allocationCount)
+                .sum();
+    }
+
     private static Job job(String id, int cores) {
         return Job.batch(
                 id,

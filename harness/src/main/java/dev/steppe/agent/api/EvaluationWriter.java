@@ -53,13 +53,13 @@ public final class EvaluationWriter {
     }
 
     /**
-     * The evaluation with the place of its job in the queue, if it is blocked; that reads the whole queue. Of a
+     * The evaluation with the place of its job in the queue, if it is blocked; that counts the whole queue. Of a
      * failure, Nomad's {@code job status} prints only the reasons, so the jobs ahead are named among these.
      */
     public ObjectNode withPlace(Evaluation row) {
         ObjectNode node = evaluation(row);
         QueueStatus.WaitingJob job = row.status() == Evaluation.Status.BLOCKED
-                ? QueueReport.of(rows.view(), null).of(row.job()).orElse(null)
+                ? QueueReport.ofJob(row.job(), rows.view(), null).orElse(null)
                 : null;
         if (job == null) {
             return node;

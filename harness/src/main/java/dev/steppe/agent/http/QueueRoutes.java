@@ -42,7 +42,7 @@ final class QueueRoutes {
     private static JsonNode queue(Call call) {
         String pool = call.query().text("node_pool");
         long limit = call.query().number("limit", JOBS_DEFAULT, "limit must be a number of jobs");
-        QueueStatus status = status(call);
+        QueueStatus status = ofLeader(call).queue();
         ObjectNode node = JsonNodeFactory.instance.objectNode().put("Index", status.index());
         ArrayNode jobs = node.putArray("Jobs");
         for (QueueStatus.WaitingJob job : status.jobs()) {
@@ -65,13 +65,13 @@ final class QueueRoutes {
         }
         boolean waits =
                 view.evaluationsOfJob(call.job()).stream().anyMatch(row -> row.status() == Evaluation.Status.BLOCKED);
-        QueueStatus.WaitingJob job = waits ? status(call).of(call.job()).orElse(null) : null;
+        QueueStatus.WaitingJob job = waits ? ofLeader(call).waiting(call.job()).orElse(null) : null;
         return job == null
                 ? JsonNodeFactory.instance.nullNode()
                 : write(job, call.region().ids());
     }
 
-    private static QueueStatus status(Call call) {
+    private static RegionAccess ofLeader(Call call) {
         Region region = call.region();
         RaftStatus raft = region.access().status();
         boolean isFollower = raft.leaderId() >= 0 && raft.leaderId() != raft.memberId();
@@ -80,7 +80,7 @@ final class QueueRoutes {
         if (!leader.isEmpty() && region.access().view().follows(ApplyRule.QUEUE_HAS_SETTINGS)) {
             throw new ServedElsewhere(leader);
         }
-        return region.access().queue();
+        return region.access();
     }
 
     private static ObjectNode write(QueueStatus.WaitingJob job, PublicIds ids) {

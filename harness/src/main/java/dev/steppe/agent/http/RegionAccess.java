@@ -5,6 +5,7 @@ import dev.steppe.api.DryRun;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
@@ -13,6 +14,7 @@ import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateView;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -44,6 +46,11 @@ public interface RegionAccess {
     /** The jobs that wait for capacity; reads all of them on the calling thread. */
     default QueueStatus queue() {
         return QueueReport.of(view(), null);
+    }
+
+    /** One job of {@link #queue()}, for less work; empty if it does not wait. */
+    default Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
+        return QueueReport.ofJob(job, view(), null);
     }
 
     /** Encrypts and decrypts the variables of the region. */

@@ -8,11 +8,13 @@ import dev.steppe.api.DryRun;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.server.RegionServer;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -93,6 +95,11 @@ public final class ServerAccess implements RegionAccess {
     @Override
     public QueueStatus queue() {
         return server.queue();
+    }
+
+    @Override
+    public Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
+        return server.waiting(job);
     }
 
     @Override
