@@ -22,6 +22,13 @@ record AllocationProgress(
         long healthOf,
         SortedMap<String, TaskProgress> tasks,
         @Nullable String bootId) {
+    /** Whether a later client would do the same without it: the first setup of the tasks has at most begun. */
+    boolean holdsOnlyEvents() {
+        return !isStopping
+                && health == Health.UNKNOWN
+                && tasks.values().stream().allMatch(TaskProgress::holdsOnlyEvents);
+    }
+
     /**
      * One task.
      *
@@ -42,7 +49,16 @@ record AllocationProgress(
             boolean isPaused,
             List<WrittenTemplate> templates,
             List<Long> restartsMs,
-            long intervalStartMs) {}
+            long intervalStartMs) {
+        private boolean holdsOnlyEvents() {
+            return state.phase() != TaskState.Phase.DEAD
+                    && runCount == 0
+                    && !isPrepared
+                    && !isPaused
+                    && templates.isEmpty()
+                    && restartsMs.isEmpty();
+        }
+    }
 
     /**
      * A template that was written.

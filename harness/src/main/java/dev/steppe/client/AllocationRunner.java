@@ -56,6 +56,7 @@ final class AllocationRunner {
     AllocationRunner(
             ClientParts parts,
             AssignedAllocation allocation,
+            GroupSettingsCache settingsCache,
             TaskDirectories directories,
             @Nullable AllocationProgress earlier,
             Consumer<AllocationRunner> changed) {
@@ -63,7 +64,7 @@ final class AllocationRunner {
         this.allocation = allocation;
         this.directories = directories;
         this.changed = changed;
-        settings = GroupSettingsReader.read(allocation.job().type(), allocation.group(), problems);
+        settings = settingsCache.read(allocation.job().type(), allocation.group(), problems);
         isStopping = earlier != null && earlier.isStopping();
         description = earlier == null ? "" : earlier.description();
         Health decided =

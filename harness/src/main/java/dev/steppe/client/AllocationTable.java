@@ -31,6 +31,7 @@ final class AllocationTable {
     private static final System.Logger LOG = System.getLogger(AllocationTable.class.getName());
 
     private static final long SAVE_AGAIN_MS = 2_000;
+    private static final long SAVE_EVENTS_MS = 500;
 
     private final ClientParts parts;
     private final AllocationStore store;
@@ -40,15 +41,20 @@ final class AllocationTable {
     private final DiskPreparations disks;
     private final LogTrimmer logs;
     private final ContactWatch contact;
+    private final GroupSettingsCache settingsCache = new GroupSettingsCache();
     private final Map<AllocationId, AllocationRunner> runners = new LinkedHashMap<>();
     private final Map<AllocationId, Reported> reported = new HashMap<>();
     private final Set<AllocationId> forgotten = new HashSet<>();
     /** Those whose record is outdated or missing. */
     private final Set<AllocationId> unsaved = new HashSet<>();
+    /** Those whose record lacks nothing but the first events. Most start a task, and are saved, before that is due. */
+    private final Set<AllocationId> deferred = new TreeSet<>();
     /** Reported as failed because their record is damaged; they never run here again. */
     private final Set<AllocationId> damaged = new HashSet<>();
     /** Those with tasks to which a change of variables matters. */
     private final Set<AllocationId> watching = new TreeSet<>();
+
+    private EventLoop.@Nullable Timer deferredTimer;
 
     /** What was stored and reported last. */
     private record Reported(AllocationProgress progress, AllocationUpdate update) {}
@@ -99,7 +105,7 @@ final class AllocationTable {
 
     private AllocationRunner runner(AssignedAllocation allocation, @Nullable AllocationProgress earlier) {
         TaskDirectories own = directories.of(allocation.id());
-        return new AllocationRunner(parts, allocation, own, earlier, this::changed);
+        return new AllocationRunner(parts, allocation, settingsCache, own, earlier, this::changed);
     }
 
     /** Its tasks were killed, since nobody knows any more what they were to do. */
@@ -272,7 +278,7 @@ final class AllocationTable {
         Reported before = reported.get(allocation.id());
         Reported now = new Reported(runner.progress(), runner.report());
         if (before == null || !now.progress.equals(before.progress)) {
-            save(allocation.id(), () -> store.save(allocation, now.progress));
+            saveOrDefer(allocation, now.progress);
         }
         reported.put(allocation.id(), now);
         boolean isWatching = runner.isWatchingVariables();
@@ -282,6 +288,26 @@ final class AllocationTable {
         if (before == null || !now.update.equals(before.update)) {
             listener.changed(now.update);
         }
+    }
+
+    private void saveOrDefer(AssignedAllocation allocation, AllocationProgress progress) {
+        if (!progress.holdsOnlyEvents()) {
+            deferred.remove(allocation.id());
+            save(allocation.id(), () -> store.save(allocation, progress));
+        } else if (deferred.add(allocation.id()) && deferredTimer == null) {
+            deferredTimer = parts.loop().after(SAVE_EVENTS_MS, this::saveDeferred);
+        }
+    }
+
+    private void saveDeferred() {
+        deferredTimer = null;
+        for (AllocationId id : deferred) {
+            AllocationRunner runner = runners.get(id);
+            if (runner != null) {
+                save(id, () -> store.save(runner.allocation(), runner.progress()));
+            }
+        }
+        deferred.clear();
     }
 
     private interface Write {

@@ -9,6 +9,7 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.AllocationId;
 import java.lang.System.Logger.Level;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -25,6 +26,10 @@ final class TaskRuns {
     private final String driverName;
     private final String prefix;
     private @Nullable Future<?> fetching;
+    /** The latest run, if it was started here and is not removed. The driver knows no earlier one. */
+    private @Nullable Started latest;
+
+    private record Started(int number, RunningTask task) {}
 
     TaskRuns(ClientParts parts, AllocationId allocation, Task task) {
         this.parts = parts;
@@ -72,8 +77,10 @@ final class TaskRuns {
             return fetched;
         });
         fetching = fetch;
+        latest = null;
         call(() -> startOrRemove(number, resultOf(fetch)), (started, fault) -> {
             fetching = null;
+            latest = started == null ? null : new Started(number, started);
             then.accept(started, fault);
         });
     }
@@ -124,7 +131,23 @@ final class TaskRuns {
 
     /** Lets a worker {@link #remove} them. */
     void removeLater(int lastNumber) {
-        parts.machine().workersOf(driverName).execute(() -> removeOrWarn(lastNumber));
+        Started known = latest;
+        latest = null;
+        parts.machine().workersOf(driverName).execute(() -> {
+            if (known == null || known.number() != lastNumber || !tryRemove(known.task())) {
+                removeOrWarn(lastNumber);
+            }
+        });
+    }
+
+    /** Spares the driver a list of all its runs. */
+    private static boolean tryRemove(RunningTask task) {
+        try {
+            DriverSet.end(Optional.of(task));
+            return true;
+        } catch (DriverFault e) {
+            return false;
+        }
     }
 
     private void removeOrWarn(int lastNumber) {

@@ -142,10 +142,15 @@ final class ControlGroups {
 
     /** The groups of a run that exist. */
     List<Path> of(String runId) {
-        return hierarchy.searched().stream()
-                .map(parent -> parent.resolve(name(runId)))
+        return candidates(runId).stream()
                 .filter(group -> group.toFile().isDirectory())
                 .toList();
+    }
+
+    /** Where the run may have groups. */
+    private List<Path> candidates(String runId) {
+        String name = name(runId);
+        return hierarchy.searched().stream().map(parent -> parent.resolve(name)).toList();
     }
 
     private String name(String runId) {
@@ -155,7 +160,7 @@ final class ControlGroups {
     /** Whether the kernel has killed a process of the run because its memory was used up. */
     boolean isOomKilled(String runId) {
         String file = hierarchy.isUnified() ? "memory.events" : "memory.oom_control";
-        return number(of(runId), file, "oom_kill").orElse(0) > 0;
+        return number(candidates(runId), file, "oom_kill").orElse(0) > 0;
     }
 
     /** What the run uses; null if nothing counts it. */
@@ -206,9 +211,9 @@ final class ControlGroups {
 
     /** Kills every process of the run at once; false if this kernel cannot. */
     boolean kill(String runId) {
-        for (Path group : of(runId)) {
+        for (Path group : candidates(runId)) {
             Path kill = group.resolve("cgroup.kill");
-            if (Files.exists(kill)) {
+            if (kill.toFile().exists()) {
                 try {
                     Files.writeString(kill, "1");
                     return true;

@@ -41,6 +41,8 @@ record RunFiles(Path directory, String runId) {
     private static final String ENVIRONMENT = ".env";
     private static final String VOLUMES = ".volumes";
     private static final String MOUNTS = ".mnt";
+    private static final List<String> KINDS = List.of(
+            ENVIRONMENT + NEW, ENVIRONMENT, VOLUMES, MOUNTS, STDOUT, STDERR, PID + NEW, PID, EXIT + NEW, EXIT, CLAIM);
 
     /**
      * @param settings null if a release without supervisors has started the run, by a shell of its own and without
@@ -55,7 +57,7 @@ record RunFiles(Path directory, String runId) {
 
     /** The runs in {@code directory} that were claimed, in no order. */
     static List<String> started(Path directory) throws IOException {
-        String[] names = directory.toFile().list(); // Called for each run that ends, so without a Path for each file.
+        String[] names = directory.toFile().list();
         if (names == null) {
             throw new IOException(directory + " cannot be listed");
         }
@@ -85,6 +87,10 @@ record RunFiles(Path directory, String runId) {
 
     Path environment() {
         return file(ENVIRONMENT);
+    }
+
+    Path environmentDraft() {
+        return file(ENVIRONMENT + NEW);
     }
 
     Path mounts() {
@@ -180,8 +186,7 @@ record RunFiles(Path directory, String runId) {
 
     /** Deletes all of them; the claim last, since it stands for the others. */
     void delete() throws IOException {
-        for (String kind :
-                List.of(ENVIRONMENT, VOLUMES, MOUNTS, STDOUT, STDERR, PID + NEW, PID, EXIT + NEW, EXIT, CLAIM)) {
+        for (String kind : KINDS) {
             Files.deleteIfExists(file(kind));
         }
     }

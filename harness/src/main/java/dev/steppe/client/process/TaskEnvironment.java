@@ -26,10 +26,12 @@ final class TaskEnvironment {
     private static final String CAPABILITIES = "# capabilities ";
 
     private final Path file;
+    private final Path draft;
     private final Path volumes;
 
     TaskEnvironment(RunFiles files) {
         file = files.environment();
+        draft = files.environmentDraft();
         volumes = files.volumes();
     }
 
@@ -46,15 +48,15 @@ final class TaskEnvironment {
     }
 
     void write(Membership membership, Path workDir, Map<String, String> env) throws IOException {
-        Path fresh = Files.createTempFile(file.getParent(), "environment", ".new");
+        // Not a temporary file: ext4 sends a file to the disk at once that was created first and truncated then.
         Files.writeString(
-                fresh,
+                draft,
                 USER + membership.user() + "\n"
                         + NAMESPACES + String.join(" ", membership.namespaces()) + "\n"
                         + CAPABILITIES + String.join(" ", membership.capabilities()) + "\n"
                         + commands(workDir, env));
-        allowReading(fresh);
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        allowReading(draft);
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** The task's shell opens the file again through its descriptor. The private directory keeps others out. */
