@@ -42,7 +42,7 @@ record RunFiles(Path directory, String runId) {
     private static final String VOLUMES = ".volumes";
     private static final String MOUNTS = ".mnt";
     private static final List<String> KINDS = List.of(
-            ENVIRONMENT + NEW, ENVIRONMENT, VOLUMES, MOUNTS, STDOUT, STDERR, PID + NEW, PID, EXIT + NEW, EXIT, CLAIM);
+            ENVIRONMENT, VOLUMES, MOUNTS, STDOUT, STDERR, PID + NEW, PID, EXIT + NEW, EXIT, CLAIM);
 
     /**
      * @param settings null if a release without supervisors has started the run, by a shell of its own and without
@@ -87,10 +87,6 @@ record RunFiles(Path directory, String runId) {
 
     Path environment() {
         return file(ENVIRONMENT);
-    }
-
-    Path environmentDraft() {
-        return file(ENVIRONMENT + NEW);
     }
 
     Path mounts() {

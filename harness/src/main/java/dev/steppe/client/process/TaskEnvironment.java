@@ -26,12 +26,10 @@ final class TaskEnvironment {
     private static final String CAPABILITIES = "# capabilities ";
 
     private final Path file;
-    private final Path draft;
     private final Path volumes;
 
     TaskEnvironment(RunFiles files) {
         file = files.environment();
-        draft = files.environmentDraft();
         volumes = files.volumes();
     }
 
@@ -49,6 +47,8 @@ final class TaskEnvironment {
 
     void write(Membership membership, Path workDir, Map<String, String> env) throws IOException {
         // Not a temporary file: ext4 sends a file to the disk at once that was created first and truncated then.
+        // Several threads may start the same run.
+        Path draft = file.resolveSibling("environment-" + Thread.currentThread().getId() + ".new");
         Files.writeString(
                 draft,
                 USER + membership.user() + "\n"
