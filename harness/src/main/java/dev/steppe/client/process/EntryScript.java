@@ -18,9 +18,9 @@ final class EntryScript {
     private static final String MOUNTS = "/proc/self/fd/9";
 
     private final List<String> lines = new ArrayList<>();
-    private final List<String> prefix = new ArrayList<>();
     private final List<String> namespaceOptions = new ArrayList<>();
     private String announcement = "";
+    private boolean staysOutside;
 
     /** Joins the control groups, opens the {@link TaskEnvironment} and drops what the client would pass on. */
     EntryScript(List<Path> groups, TaskEnvironment environment, int oomScoreAdj) {
@@ -50,14 +50,14 @@ final class EntryScript {
     /**
      * Populates the new pid namespace that the shell's children are in. Its first process is an init that only lets the
      * kernel reap orphans; as the first, the task would receive no signal for which it has no handler. The shell stays
-     * outside and becomes {@code timeout}, which waits for the task and ends by the same code or signal.
+     * outside, waits for the task and ends with its code.
      */
     void startInit() {
         lines.add("env --ignore-signal=CHLD sleep infinity > /dev/null 2>&1 3<&- 4>&- 9<&- &");
         // Tasks that share a directory must not have the same pid, since programs name files and locks by it.
         lines.add("(echo $$ 2> /dev/null > /proc/sys/kernel/ns_last_pid; exec mount --namespace " + MOUNTS
                 + " -inc -t proc -o nosuid,nodev,noexec proc /proc) || exit 125");
-        prefix.addAll(List.of("timeout", "--foreground", "0"));
+        staysOutside = true;
     }
 
     /** The command line that runs {@code command} as {@code user}. */
@@ -67,17 +67,26 @@ final class EntryScript {
         script.add("[ $niceness = 0 ] || renice 0 -g 0 > /dev/null 2>&1");
         String last = announcement + ". /proc/self/fd/3; exec \"$@\" 3<&- 4>&- 9<&-";
         List<String> programs = programs(user, capabilities);
-        script.add(
-                programs.isEmpty()
-                        ? last
-                        : "exec " + String.join(" ", programs) + " /bin/sh -c " + quoted(last) + " task \"$@\"");
+        String entry = programs.isEmpty()
+                ? last
+                : "exec " + String.join(" ", programs) + " /bin/sh -c " + quoted(last) + " task \"$@\"";
+        script.add(staysOutside ? inChild(entry) : entry);
         List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", String.join("\n", script), "task"));
         words.addAll(command);
         return words;
     }
 
+    /**
+     * Runs commands in a child. The shell outlasts the signals that a task sends to its process group, and adds no
+     * "Killed" to the task's standard error.
+     */
+    private static String inChild(String commands) {
+        return "trap : HUP INT QUIT TERM ALRM USR1 USR2\nexec 5>&2 2> /dev/null\n(exec 2>&5 5>&-; " + commands
+                + ")\nexit $?";
+    }
+
     private List<String> programs(TaskUser user, List<String> capabilities) {
-        List<String> programs = new ArrayList<>(prefix);
+        List<String> programs = new ArrayList<>();
         if (!user.isOwn()) {
             programs.add("setpriv");
             programs.addAll(user.groupOptions());

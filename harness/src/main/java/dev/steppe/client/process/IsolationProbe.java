@@ -32,7 +32,7 @@ final class IsolationProbe {
         if (!TaskUser.isRoot()) {
             return "the client is not root";
         }
-        for (String program : List.of("unshare", "nsenter", "mount", "timeout", "env", "sleep")) {
+        for (String program : List.of("unshare", "nsenter", "mount", "env", "sleep")) {
             if (Programs.find(program, Programs.PATH).isEmpty()) {
                 return "the program " + program + " is missing (install util-linux, mount and coreutils)";
             }

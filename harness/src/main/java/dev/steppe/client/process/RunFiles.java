@@ -41,8 +41,8 @@ record RunFiles(Path directory, String runId) {
     private static final String ENVIRONMENT = ".env";
     private static final String VOLUMES = ".volumes";
     private static final String MOUNTS = ".mnt";
-    private static final List<String> KINDS = List.of(
-            ENVIRONMENT, VOLUMES, MOUNTS, STDOUT, STDERR, PID + NEW, PID, EXIT + NEW, EXIT, CLAIM);
+    private static final List<String> KINDS =
+            List.of(ENVIRONMENT, VOLUMES, MOUNTS, STDOUT, STDERR, PID + NEW, PID, EXIT + NEW, EXIT, CLAIM);
 
     /**
      * @param settings null if a release without supervisors has started the run, by a shell of its own and without

@@ -182,6 +182,13 @@ final class IsolationTest {
     }
 
     @Test
+    void aTaskMaySignalItsGroupAndHasItsStandardErrorToItself() throws Exception {
+        String script = "trap : TERM USR1; kill -s TERM 0; kill -s USR1 0; echo alive >&2; kill -s KILL $$";
+        assertEquals(9, exit(start("group", script, Map.of())).signal());
+        assertEquals("alive\n", Files.readString(directories("group").stderr()));
+    }
+
+    @Test
     void orphansAreReapedAndEndWithTheTask() throws Exception {
         String script = "pid=$(sh -c 'true & echo $!'); while [ -e /proc/$pid ]; do sleep 0.01; done;"
                 + " setsid sleep 98765 & echo reaped; exec sleep 999";
