@@ -38,7 +38,7 @@ final class AllocationRunner {
     private HealthTracker health;
     private EventLoop.@Nullable Timer healthTimer;
     private EventLoop.@Nullable Timer durationTimer;
-    private boolean isRestored;
+    private boolean mayHaveBegun;
     private boolean isChecked;
     private boolean isStarted;
     private boolean isStopping;
@@ -81,9 +81,13 @@ final class AllocationRunner {
         checks = newChecks();
     }
 
-    /** An earlier client had it, whose latest progress a power cut may have lost. */
+    /**
+     * An earlier client had it, whose latest progress a power cut may have lost. One that still awaits its
+     * predecessor's data has not begun: its poststop tasks would create an empty disk for its replacement to take over.
+     */
     void restored() {
-        isRestored = true;
+        DiskSnapshot disk = new DiskSnapshot(directories, allocation.group());
+        mayHaveBegun = !allocation.keepsData() || parts.machine().onHost(disk::exists, true);
     }
 
     private ServiceChecks newChecks() {
@@ -372,7 +376,7 @@ final class AllocationRunner {
             }
         }
         // Only an allocation of which nothing was even set up leaves nothing to clean up.
-        boolean hasBegun = isRestored || any(TaskRunner::hasBegun);
+        boolean hasBegun = mayHaveBegun || any(TaskRunner::hasBegun);
         tasks.values().stream()
                 .filter(task -> task.life().phase() == Phase.POSTSTOP)
                 .forEach(hasBegun ? TaskRunner::start : TaskRunner::stop);

@@ -94,7 +94,9 @@ final class StickyDiskTest {
         put("/v1/jobs", """
                 {"Job": {"ID": "shop", "TaskGroups": [{"Name": "web", "EphemeralDisk": {"%s": true},
                   "Constraints": [{"LTarget": "${node.unique.name}", "Operand": "=", "RTarget": "%s"}],
-                  "Tasks": [{"Name": "main", "Driver": "raw_exec", "Config": {"command": "sh", "args": ["-c", "%s"]}}]}]}}
+                  "Tasks": [{"Name": "main", "Driver": "raw_exec", "Config": {"command": "sh", "args": ["-c", "%s"]}},
+                    {"Name": "after", "Driver": "raw_exec", "Config": {"command": "true"},
+                     "Lifecycle": {"Hook": "poststop"}}]}]}}
                 """.formatted(disk, node, script));
     }
 
@@ -166,6 +168,8 @@ final class StickyDiskTest {
         agents.end(source);
         submit("Migrate", "b", "n2");
         awaitEvent(allocation(1), "Migrating the data");
+        agents.end(target);
+        target = client("n2", "");
         submit("Migrate", "c", "n2"); // in place of one that never had the data
         String second = allocation(2);
         awaitEvent(second, "Migrating the data");
