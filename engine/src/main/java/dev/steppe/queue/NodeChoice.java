@@ -106,6 +106,7 @@ final class NodeChoice {
             Demand.Needs needs = demand.needs;
             int count = quotas.admittedCount(demand);
             if (needs != null && needs.isCurrent() && (count == 0 || !assign(needs, count, horizonMs)) && isAllAtOnce) {
+                isUnplaceable |= slotsInEmptyFleet(needs) < count;
                 return new TreeMap<>();
             }
         }
@@ -121,7 +122,10 @@ final class NodeChoice {
         return startsMs;
     }
 
-    /** Whether no feasible node is large enough for any allocation of the waiter that its quota admits. */
+    /**
+     * Whether the feasible nodes, even if empty, could take no allocation that the quota of the waiter admits, or not
+     * all those of an all-at-once job.
+     */
     boolean isUnplaceable() {
         return isUnplaceable;
     }
@@ -180,6 +184,23 @@ final class NodeChoice {
                 .filter(ordinal -> feasibility.reason(ordinal) == null)
                 .limit(limit)
                 .toList();
+    }
+
+    /** An upper bound: only CPU and memory count. */
+    private long slotsInEmptyFleet(Demand.Needs needs) {
+        GroupFeasibility feasibility = reader.feasibility(needs, view);
+        Resources amounts = needs.resources().shares();
+        long slotCount = 0;
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            if (lack(ordinal, amounts) >= 0 && feasibility.meetsRequirements(ordinal)) {
+                NodeColumns.Page page = view.nodes().page(ordinal >>> NodeColumns.PAGE_SHIFT);
+                int row = ordinal & (NodeColumns.PAGE_ROWS - 1);
+                slotCount += Math.min(
+                        NodeOffering.slots(page.capacityCpuMhz()[row], amounts.cpuMhz()),
+                        NodeOffering.slots(page.capacityMemoryMb()[row], amounts.memoryMb()));
+            }
+        }
+        return slotCount;
     }
 
     /** The largest part of an amount that is not free, in millionths; -1 if the node is not ready or too small. */

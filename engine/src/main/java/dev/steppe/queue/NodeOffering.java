@@ -113,7 +113,8 @@ final class NodeOffering {
         return slotCount >= demand.count;
     }
 
-    private static int slots(int free, int amount) {
+    /** How many allocations that need {@code amount} fit into {@code free}. */
+    static int slots(int free, int amount) {
         return free < amount ? 0 : amount == 0 ? Integer.MAX_VALUE : free / amount;
     }
 
