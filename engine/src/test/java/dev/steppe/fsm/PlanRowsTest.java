@@ -43,7 +43,7 @@ final class PlanRowsTest {
             new Held(List.of(new Held.Port("http", 8080, 0, "", false)), List.of(), List.of(), 0);
     private static final JobKey BIG = JobKey.of("big");
 
-    private final FsmWorld world = new FsmWorld();
+    private FsmWorld world = new FsmWorld();
     private Allocation small;
     private long evalId;
 
@@ -110,15 +110,15 @@ final class PlanRowsTest {
 
     @Test
     void reconnectsAnAllocationThatItsClientBeginsAnew() {
-        JobKey key = small.slot().job();
-        world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DISCONNECTED));
-        world.commitFully(marking(key, new Mark(small.id(), MarkKind.DISCONNECTED, 1)));
-        world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY));
-        world.report(small, ClientStatus.PENDING, Health.UNKNOWN);
-        assertEquals(
-                ClientStatus.RUNNING,
-                world.state().allocation(small.id()).status().client());
-        world.commitFully(marking(key, new Mark(small.id(), MarkKind.RECONNECTED, 0)));
+        assertEquals(ClientStatus.RUNNING, disconnectAndReportPending());
+        world.commitFully(marking(small.slot().job(), new Mark(small.id(), MarkKind.RECONNECTED, 0)));
+    }
+
+    @Test
+    void leavesAnAllocationThatItsClientBeginsAnewPendingAtLevel1() {
+        world = FsmWorld.atLevel1();
+        fill();
+        assertEquals(ClientStatus.PENDING, disconnectAndReportPending());
     }
 
     @Test
@@ -167,6 +167,15 @@ final class PlanRowsTest {
         assertEquals(
                 History.Last.PLACED,
                 world.state().allocation(small.id()).history().tracker().last());
+    }
+
+    /** Returns the status that {@code small} has after the report. */
+    private ClientStatus disconnectAndReportPending() {
+        world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DISCONNECTED));
+        world.commitFully(marking(small.slot().job(), new Mark(small.id(), MarkKind.DISCONNECTED, 1)));
+        world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY));
+        world.report(small, ClientStatus.PENDING, Health.UNKNOWN);
+        return world.state().allocation(small.id()).status().client();
     }
 
     private void refuses(Plan plan) {

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.state.StateView;
 import java.io.IOException;
@@ -13,13 +17,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens a directory written by the first release, {@code region-0.zip}: a snapshot at entry 81, and a log up to 119.
+ * Opens directories written by releases. {@code region-0.zip} is of the first: a snapshot at entry 81, and a log up to
+ * 119. {@code region-1.zip} is of the second: a region at level 1 without nodes and jobs.
  */
 final class ReleasedRegionTest {
     private static final int LAST_INDEX = 119;
@@ -46,6 +52,21 @@ final class ReleasedRegionTest {
         assertEquals(0, whole.level());
         assertEquals(STATE_HASH, whole.stateHash());
         assertEquals(22, whole.content().allocationCount());
+    }
+
+    /** Only its level tells this region from a new one, which reserves nodes by priority. */
+    @Test
+    void keepsReservationsOffWhenRaisedFromLevel1() throws Exception {
+        unpack("region-1.zip");
+        try (RegionServer server = ServerFixture.server(directory, ThreadLayout.INVOKED, ServerWorld.real())) {
+            ServerFixture.driveUntil(server::doWork, () -> server.view().level() == ApplyRule.NEWEST_LEVEL);
+            // Applied after all that the leader has proposed along with the level.
+            Command register = new Command.RegisterNodes(List.of(ServerFixture.node("n1")));
+            CompletableFuture<?> answer = server.request(id -> new GatewayMessage.Propose(id, register));
+            ServerFixture.driveUntil(
+                    server::doWork, () -> answer.isDone() && server.view().nodeCount() == 1);
+            assertEquals(ReservationConfig.OFF, QueueSettings.of(server.view()).region());
+        }
     }
 
     private void unpack(String name) throws IOException {
