@@ -3,6 +3,8 @@ package dev.steppe.client;
 import dev.steppe.client.artifact.ArtifactLimits;
 import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.fingerprint.MachineConfig;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -79,6 +81,12 @@ public record ClientSettings(
 
         public Builder view(MachineView value) {
             view = value;
+            return this;
+        }
+
+        /** Hides one more file or directory from isolated tasks. */
+        public Builder hide(Path path) {
+            view = view.hiding(List.of(path));
             return this;
         }
 

@@ -70,7 +70,10 @@ final class OptionValuesTest {
     @Test
     void helpSaysWhatIsAcceptedAndWhatIsUsual() {
         assertEquals(0, run("load --nodes 0 --help"));
-        assertTrue(out.toString().contains("(c1m, c2m or steady; default: c1m)"), out::toString);
+        String unwrapped = out.toString().replaceAll("\\s+", " ");
+        assertTrue(
+                unwrapped.contains("(c1m, c2m, steady, single, dispatch, backlog or services; default: c1m)"),
+                out::toString);
         assertTrue(out.toString().contains("(0 to 90; default: 0)"), out::toString);
         assertTrue(out.toString().contains("(1 to 100000)"), out::toString);
     }

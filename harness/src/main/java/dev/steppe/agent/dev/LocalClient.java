@@ -9,6 +9,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.client.ClientRuntime;
+import dev.steppe.client.ClientSettings;
 import dev.steppe.cluster.GatewayClient;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
@@ -31,13 +32,18 @@ final class LocalClient implements NodeClient, AutoCloseable {
      * The client of a region.
      *
      * @param number of the region from 0, out of {@code count}: each has its own ports
+     * @param directory the agent's, which isolated tasks do not see
      */
     LocalClient(String region, int number, int count, Path directory, GatewayClient servers, NanoClock clock)
             throws OperatingFault {
         Path own = directory.resolve("client-" + region);
         AgentDirectory.admitTasks(own);
+        ClientSettings settings = ClientSettings.builder().hide(directory).build();
         machine = MachineClient.open(
-                ClientConfig.in(own).withRegion(region).withDriver("raw_exec", Map.of("enabled", "true")),
+                ClientConfig.in(own)
+                        .withRegion(region)
+                        .withSettings(settings)
+                        .withDriver("raw_exec", Map.of("enabled", "true")),
                 declared(ClientIdentity.in(own), number, count),
                 new ClientSession(servers, clock, System.err::println));
     }

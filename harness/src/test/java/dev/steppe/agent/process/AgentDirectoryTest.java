@@ -15,21 +15,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A task of the user {@code nobody} reaches its own directory, and nothing of the server. */
 final class AgentDirectoryTest {
-    /** Fails unless it can write its own directory, and can neither list nor read what is beside the client's. */
     private static final String JOB = """
-            {"Job": {"ID": "probe", "Type": "batch", "TaskGroups": [{"Name": "app",
+            {"Job": {"ID": "%1$s", "Type": "batch", "TaskGroups": [{"Name": "app",
               "RestartPolicy": {"Attempts": 0, "Mode": "fail"}, "ReschedulePolicy": {"Attempts": 0, "Unlimited": false},
-              "Tasks": [{"Name": "main", "Driver": "exec", "Resources": {"CPU": 20, "MemoryMB": 32},
-                "Config": {"command": "sh", "args": ["-ec",
-                  "echo >$NOMAD_TASK_DIR/file; cd DATA; test -e variables.key; test -d SERVER; \
-            test ! -r .; test ! -r variables.key; test ! -x SERVER; test ! -r SERVER"]}}]}]}}
+              "Tasks": [{"Name": "main", "Driver": "%1$s", "User": "nobody", "Resources": {"CPU": 20, "MemoryMB": 32},
+                "Config": {"command": "sh", "args": ["-ec", "echo >$NOMAD_TASK_DIR/file; %2$s"]}}]}]}}
             """;
+
+    /** For a task that sees the machine: it can neither list nor read what is beside the client's directory. */
+    private static final String SERVER_IS_CLOSED = "cd DATA; test -e variables.key; test -d SERVER;"
+            + " test ! -r .; test ! -r variables.key; test ! -x SERVER; test ! -r SERVER";
+
+    /** For an isolated task. */
+    private static final String SERVER_IS_HIDDEN = "test ! -e DATA/variables.key; test ! -e DATA/SERVER";
 
     @TempDir
     private Path directory;
@@ -44,17 +49,36 @@ final class AgentDirectoryTest {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
     }
 
-    private static JsonNode probe(ApiClient api, Path data, String server) throws Exception {
-        api.write("/v1/var/secret", "{\"Items\": {\"name\": \"value\"}}");
-        api.write("/v1/jobs", JOB.replace("DATA", data.toString()).replace("SERVER", server));
+    /**
+     * The ended allocations of two tasks, each of which fails unless it can write its own directory and is kept from
+     * the server's.
+     *
+     * @param isIsolated whether this machine lets the client isolate the task of {@code exec}
+     */
+    private record Probes(JsonNode rawExec, JsonNode exec, boolean isIsolated) {
+        static Probes run(ApiClient api, Path data, String server) throws Exception {
+            api.write("/v1/var/secret", "{\"Items\": {\"name\": \"value\"}}");
+            UnaryOperator<String> withPaths =
+                    script -> script.replace("SERVER", server).replace("DATA", data.toString());
+            JsonNode rawExec = runTask(api, "raw_exec", withPaths.apply(SERVER_IS_CLOSED));
+            boolean isIsolated = api.read("/v1/node/" + rawExec.path("NodeID").asText())
+                    .at("/Attributes/driver.exec.isolated")
+                    .asBoolean();
+            JsonNode exec = runTask(api, "exec", withPaths.apply(isIsolated ? SERVER_IS_HIDDEN : SERVER_IS_CLOSED));
+            return new Probes(rawExec, exec, isIsolated);
+        }
+    }
+
+    private static JsonNode runTask(ApiClient api, String driver, String script) throws Exception {
+        api.write("/v1/jobs", JOB.formatted(driver, script));
         JsonNode rows = api.await(
-                "/v1/job/probe/allocations",
+                "/v1/job/" + driver + "/allocations",
                 found -> List.of("complete", "failed")
                         .contains(found.at("/0/ClientStatus").asText()));
         return api.read("/v1/allocation/" + rows.at("/0/ID").asText());
     }
 
-    private JsonNode probeAgent() throws Exception {
+    private Probes probeAgent() throws Exception {
         try (LocalAgents agents = new LocalAgents(directory)) {
             AgentProcess agent = agents.start("agent", """
                     server {
@@ -62,9 +86,15 @@ final class AgentDirectoryTest {
                       members = { "1" = "127.0.0.1:%d" }
                     }
                     client { enabled = true }
+                    plugin "raw_exec" { config { enabled = true } }
                     """.formatted(LocalAgents.firstOf(2)));
-            return probe(LocalAgents.ready(agent), directory.resolve("agent"), "server");
+            return Probes.run(LocalAgents.ready(agent), directory.resolve("agent"), "server");
         }
+    }
+
+    private static void assertComplete(Probes probes) {
+        assertComplete(probes.rawExec());
+        assertComplete(probes.exec());
     }
 
     private static void assertComplete(JsonNode allocation) {
@@ -75,7 +105,7 @@ final class AgentDirectoryTest {
     }
 
     @Test
-    void runsAnExecTaskInADirectoryThatTheAgentCreates() throws Exception {
+    void runsTasksInADirectoryThatTheAgentCreates() throws Exception {
         assertComplete(probeAgent());
     }
 
@@ -89,18 +119,28 @@ final class AgentDirectoryTest {
     }
 
     @Test
-    void runsAnExecTaskOnADevelopmentAgent() throws Exception {
+    void runsTasksOnADevelopmentAgent() throws Exception {
         setMode(directory, "rwx------");
         DevOptions options = new DevOptions(List.of("global"), true, 0, 0, directory);
         try (DevAgent agent = DevAgent.start(options, ServerWorld.real().with(new HaltSwitch.Recorder()))) {
-            assertComplete(probe(new ApiClient(agent.addresses().get("global")), directory, "global-1"));
+            assertComplete(Probes.run(new ApiClient(agent.addresses().get("global")), directory, "global-1"));
         }
     }
 
     @Test
-    void namesAClosedDirectoryAboveItsOwn() throws Exception {
+    void namesAClosedDirectoryAboveItsOwnUnlessTheTaskIsIsolated() throws Exception {
         setMode(directory, "rwx------");
-        String states = probeAgent().path("TaskStates").toString();
+        Probes probes = probeAgent();
+        assertNamesClosedDirectory(probes.rawExec());
+        if (probes.isIsolated()) {
+            assertComplete(probes.exec());
+        } else {
+            assertNamesClosedDirectory(probes.exec());
+        }
+    }
+
+    private void assertNamesClosedDirectory(JsonNode allocation) throws IOException {
+        String states = allocation.path("TaskStates").toString();
         assertTrue(states.contains("cannot enter " + directory.toRealPath() + ","), states);
     }
 
