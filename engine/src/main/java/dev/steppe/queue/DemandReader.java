@@ -96,9 +96,16 @@ final class DemandReader {
                         && allocation.origin().jobCreateIndex()
                                 == current.indexes().createIndex()
                         && allocation.origin().jobVersion() == current.version()
-                        && !allocation.isServerTerminal())
+                        && fillsItsSlot(allocation, job))
                 .count();
         return (int) Math.max(unplacedCount, group.count() - placedCount);
+    }
+
+    /** Whether the allocation needs no replacement: it is live, or has done the work of a job that completes. */
+    private static boolean fillsItsSlot(Allocation allocation, Job job) {
+        boolean isDone =
+                job.type().runsToCompletion() && allocation.status().client() == Allocation.ClientStatus.COMPLETE;
+        return isDone ? !allocation.isServerTerminal() : !allocation.isTerminal();
     }
 
     private String partitionOf(Waiter waiter, StateView view) {

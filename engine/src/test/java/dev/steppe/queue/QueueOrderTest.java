@@ -90,6 +90,26 @@ final class QueueOrderTest {
         assertEquals(Set.of("gang"), world.running());
     }
 
+    @Test
+    void wakesAnAllAtOnceServiceForTheReplacementThatWasDroppedWithAnother() {
+        world.register(node("a", 1), node("b", 3));
+        Job service = Job.of("service", group("small", 1), group("large", 3)).toBuilder()
+                .allAtOnce(true)
+                .build();
+        world.run(service, batch("onB", 1, 3).withPriority(90));
+        world.live("service").forEach(world::end);
+        world.settle();
+        world.run(batch("onA", 1, 1));
+        world.finish("onB");
+        assertEquals(Set.of("onA"), world.running());
+        world.finish("onA");
+        assertEquals(2, world.live("service").size());
+    }
+
+    private static TaskGroup group(String name, int cores) {
+        return TaskGroup.of(name, 1, Task.of("t", "exec", Resources.cores(cores).memoryMib(100)));
+    }
+
     /** Two allocations on two nodes, or none: only a planner finds out that one node is not enough. */
     private static Job apart(String id) {
         return batch(id, 2, 1).toBuilder()
