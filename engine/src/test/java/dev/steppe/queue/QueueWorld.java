@@ -21,6 +21,7 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -62,6 +63,7 @@ final class QueueWorld implements BrokerOutput {
     private final EngineFsm fsm = new EngineFsm(this::published);
     private final EntryPosition position = new EntryPosition();
     private final Planner planner = new Planner(PlannerConfig.DEFAULT);
+    private final Map<JobKey, StateView> plannedOn = new TreeMap<>();
     private final List<Work> works = new ArrayList<>();
     private final ArrayDeque<Command> proposals = new ArrayDeque<>();
     private StateView view = new StateStore().view();
@@ -127,6 +129,17 @@ final class QueueWorld implements BrokerOutput {
     /** How often a planner has planned. */
     int attemptCount() {
         return attemptCount;
+    }
+
+    /** Whether a node has changed, or has more free CPU, since a planner last tried the job. */
+    boolean hasGainedSinceAttempt(JobKey job) {
+        StateView tried = plannedOn.get(job);
+        return tried == null
+                || IntStream.range(0, view.nodeCount()).anyMatch(ordinal -> {
+                    NodeRow before = tried.node(view.nodeAt(ordinal).node().id());
+                    return !view.nodeAt(ordinal).equals(before)
+                            || view.freeCpuMhz(ordinal) > tried.freeCpuMhz(before.ordinal());
+                });
     }
 
     Claims claims() {
@@ -286,6 +299,7 @@ final class QueueWorld implements BrokerOutput {
                 return false;
             }
             attemptCount++;
+            plannedOn.put(work.lease.evaluation().job(), planned);
             work.claims = claims();
             work.step = work.run.plan(planned, work.claims, work.lease.position());
         }
