@@ -189,7 +189,9 @@ final class ProcessDriverTest {
             RunningTask task = driver.start(launch("terminal", "", 0, shell("while :; do sleep 0.05; done")));
             ByteArrayOutputStream output = new ByteArrayOutputStream();
             ExecCommand command = new ExecCommand(List.of("sh", "-c", "test -t 1 && echo 'it is'; exit 6"), true);
-            int code = task.exec(command, (isError, bytes) -> output.writeBytes(bytes))
+            // The loader's warnings about LD_PRELOAD also come through the other pipe, before or after the terminal's.
+            ByteArrayOutputStream errors = new ByteArrayOutputStream();
+            int code = task.exec(command, (isError, bytes) -> (isError ? errors : output).writeBytes(bytes))
                     .exit()
                     .toCompletableFuture()
                     .get(30, TimeUnit.SECONDS);
