@@ -189,8 +189,17 @@ final class InstalledRegionTest {
         done("job stop -purge shop");
         Eventually.holds(
                 "the task has ended", () -> ProcessHandle.of(pid(process)).isEmpty());
+        Eventually.equal(List.of(), this::mounts); // The secrets of the containers, which end later than the task.
         assertEquals(1, nomad("job status shop"));
         servers.get((leader + 1) % 3).stop();
+    }
+
+    /** What is mounted in the directories of the agents. */
+    private List<String> mounts() throws IOException {
+        String prefix = directory.toRealPath() + "/";
+        return Files.readAllLines(Path.of("/proc/self/mounts"), StandardCharsets.ISO_8859_1).stream()
+                .filter(mount -> mount.contains(prefix))
+                .toList();
     }
 
     /** Each allocation has started its task once, and none was replaced. */
