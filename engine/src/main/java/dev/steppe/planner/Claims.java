@@ -74,6 +74,11 @@ public final class Claims {
         return sum;
     }
 
+    /** Whether shares keep the job off every granted node, because it has no grant of its own. */
+    public boolean hasNoShareFor(JobKey job) {
+        return hasShares && grantedTo(job) == 0;
+    }
+
     boolean isEmpty() {
         return byOrdinal.length == 0;
     }

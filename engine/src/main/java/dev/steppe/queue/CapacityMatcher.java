@@ -35,6 +35,8 @@ final class CapacityMatcher {
     private final QuotaHeadroom quotas;
     /** Waiters that mount volumes, which become free without a change of the node that they could use. */
     private final TreeSet<Waiter> mounting = new TreeSet<>(Waiter.ORDER);
+    /** Waiters that need every node at once, and so may fit when a node is lost. */
+    private final TreeSet<Waiter> everywhere = new TreeSet<>(Waiter.ORDER);
 
     /** Nodes whose next demand must wait until the jobs ahead of it under its quota have seen the other nodes. */
     private final PriorityQueue<Turn> turns = new PriorityQueue<>(Turn.ORDER);
@@ -104,6 +106,9 @@ final class CapacityMatcher {
         }
         if (areVolumesFreed) {
             affected.addAll(mounting);
+        }
+        if (!everywhere.isEmpty() && before.nodeHash() != after.nodeHash()) {
+            affected.addAll(everywhere);
         }
         affected.forEach(this::reread);
     }
@@ -287,6 +292,11 @@ final class CapacityMatcher {
             if (demand.needs != null && demand.needs.mountsVolumes()) {
                 mounting.add(waiter);
             }
+            if (demand.needs != null
+                    && demand.isAllAtOnce()
+                    && demand.needs.job().type().isOnEveryNode()) {
+                everywhere.add(waiter);
+            }
         }
         if (quotas.limits(waiter) && isUpdating(waiter)) {
             updating.add(waiter);
@@ -317,6 +327,7 @@ final class CapacityMatcher {
             }
         }
         mounting.remove(waiter);
+        everywhere.remove(waiter);
         updating.remove(waiter);
     }
 

@@ -73,8 +73,10 @@ public final class JobQueue {
         boolean waitsForTime = blocked.trigger() == Evaluation.Trigger.MAX_PLAN_ATTEMPTS
                 && DemandReader.isUnexplained(blocked)
                 && !waiter.isWoken;
+        // A change of the settings takes back the grants of woken jobs.
+        boolean wasFairAttempt = failedUnder != null && !waiter.isOutdated && !failedUnder.hasNoShareFor(waiter.job);
         waiter.row = blocked;
-        waiter.failedUnder = waitsForTime ? failureNow() : waiter.isOutdated ? null : failedUnder;
+        waiter.failedUnder = waitsForTime ? failureNow() : wasFairAttempt ? failedUnder : null;
         waiter.isWoken = false;
         waiter.isOutdated = false;
         if (matcher != null) {

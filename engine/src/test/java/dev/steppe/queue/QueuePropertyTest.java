@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
@@ -111,6 +112,13 @@ final class QueuePropertyTest {
             world.settle();
             checkAtRest(world);
         }
+    }
+
+    /** A job woken while the settings change under shares; an all-at-once system job that a lost node lets fit. */
+    @Example
+    void holdsForSeedsThatOnceLostAWakeUp() {
+        noJobWaitsForANodeThatNoJobAheadOfItClaims(4_000);
+        noJobWaitsForANodeThatNoJobAheadOfItClaims(1_655);
     }
 
     @Property(tries = 10_000)
