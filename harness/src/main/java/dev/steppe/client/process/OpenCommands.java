@@ -49,7 +49,9 @@ final class OpenCommands {
     private static void kill(Path file) {
         try {
             ProcessIdentity command = ProcessIdentity.parse(Files.readString(file));
-            ProcessHandle.of(command.pid()).filter(process -> command.isAlive()).ifPresent(ProcessTree::kill);
+            ProcessHandle.of(command.pid())
+                    .filter(process -> command.isAlive())
+                    .ifPresent(process -> ProcessTree.kill(process, ProcessTree.markOf(process)));
         } catch (IOException | IllegalArgumentException e) {
             LOG.log(Level.DEBUG, file + " names no process", e);
         }

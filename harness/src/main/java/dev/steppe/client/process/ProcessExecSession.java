@@ -25,12 +25,15 @@ final class ProcessExecSession implements ExecSession {
     private static final long STTY_MAX_S = 5;
 
     private final Process process;
+    private final String mark;
     private final CompletableFuture<Integer> exit;
 
     /** The device of the terminal; empty if there is none, null before the first resize. */
     private @Nullable String terminal;
 
-    ProcessExecSession(Process process, ExecOutput output) {
+    /** @param mark the value of {@link ProcessTree#MARK} in the environment of the process */
+    ProcessExecSession(Process process, String mark, ExecOutput output) {
+        this.mark = mark;
         this.process = process;
         CompletableFuture<Void> stdout = deliver(process.getInputStream(), false, output);
         CompletableFuture<Void> stderr = deliver(process.getErrorStream(), true, output);
@@ -121,7 +124,7 @@ final class ProcessExecSession implements ExecSession {
     public void kill() {
         // The number of a command that has ended may belong to another process by now.
         if (!exit.isDone()) {
-            ProcessTree.kill(process.toHandle());
+            ProcessTree.kill(process.toHandle(), mark);
         }
         process.destroyForcibly();
     }

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 
 /** Kills a process with everything that it has started. Reads every process of the machine. */
 final class ProcessTree {
+    /** A variable with another value for each command beside a task, which even its daemons inherit. */
+    static final String MARK = "STEPPE_COMMAND";
+
     private static final int KILL_ROUNDS = 10;
     /** Position after the name of the process. */
     private static final int SESSION = 3;
@@ -22,6 +25,11 @@ final class ProcessTree {
      * descendant any more, but stays in its session.
      */
     static void kill(ProcessHandle root) {
+        kill(root, "");
+    }
+
+    /** Also kills the processes whose {@link #MARK} is {@code mark}, unless that is empty. */
+    static void kill(ProcessHandle root, String mark) {
         List<ProcessHandle> victims =
                 Stream.concat(Stream.of(root), root.descendants()).toList();
         Set<String> sessions = new HashSet<>(); // look-up only
@@ -30,8 +38,22 @@ final class ProcessTree {
         for (int round = 0; round < KILL_ROUNDS && !victims.isEmpty(); round++) {
             victims.forEach(ProcessHandle::destroyForcibly);
             victims = ProcessHandle.allProcesses()
-                    .filter(process -> sessions.contains(sessionOf(process)))
+                    .filter(process ->
+                            sessions.contains(sessionOf(process)) || (!mark.isEmpty() && mark.equals(markOf(process))))
                     .toList();
+        }
+    }
+
+    /** Empty if the process has none, has ended, or belongs to another user than a client that is not root. */
+    static String markOf(ProcessHandle process) {
+        try {
+            String variables =
+                    "\0" + Files.readString(Path.of("/proc/" + process.pid() + "/environ"), StandardCharsets.ISO_8859_1)
+                            + "\0";
+            int start = variables.indexOf("\0" + MARK + "=");
+            return start < 0 ? "" : variables.substring(start + MARK.length() + 2, variables.indexOf('\0', start + 1));
+        } catch (IOException unreadable) {
+            return "";
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the commands that enter the groups, namespaces, user and environment of a task. Any thread. */
@@ -161,9 +162,12 @@ final class TaskEntry {
                     TaskUser.named(membership.user()),
                     membership.capabilities(),
                     command.hasTerminal() ? inTerminal(command.words()) : command.words()));
-            Process process = builder(line).start();
+            String mark = UUID.randomUUID().toString();
+            ProcessBuilder builder = builder(line);
+            builder.environment().put(ProcessTree.MARK, mark);
+            Process process = builder.start();
             new OpenCommands(directory).add(process);
-            return new ProcessExecSession(process, output);
+            return new ProcessExecSession(process, mark, output);
         } catch (IOException e) {
             throw DriverFault.passing("the command could not be started: " + e);
         }

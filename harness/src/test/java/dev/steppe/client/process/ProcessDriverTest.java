@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.ExecCommand;
+import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskDriverContract;
@@ -16,6 +17,7 @@ import dev.steppe.client.driver.TaskExit;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -197,6 +199,34 @@ final class ProcessDriverTest {
                     .get(30, TimeUnit.SECONDS);
             assertTrue(output.toString(StandardCharsets.UTF_8).endsWith("it is\r\n"), output::toString);
             assertEquals(6, code);
+            task.kill();
+            exit(task);
+            task.remove();
+        }
+    }
+
+    @Test
+    void aCommandThatIsGivenUpTakesItsDaemonAlong() throws Exception {
+        try (RawExecDriver driver = opened(new RawExecDriver())) {
+            RunningTask task = driver.start(launch("daemon", "", 0, shell("exec sleep 600")));
+            ByteArrayOutputStream output = new ByteArrayOutputStream();
+            String script = "(setsid sh -c 'echo $$; exec sleep 600' &); echo orphaned; exec sleep 600";
+            ExecSession session = task.exec(
+                    new ExecCommand(List.of("sh", "-c", script), false),
+                    (isError, bytes) -> output.writeBytes(isError ? new byte[0] : bytes));
+            Eventually.equal(
+                    2L,
+                    () -> output.toString(StandardCharsets.UTF_8)
+                            .chars()
+                            .filter(code -> code == '\n')
+                            .count());
+            long pid = Long.parseLong(output.toString(StandardCharsets.UTF_8)
+                    .replace("orphaned", "")
+                    .strip());
+            ProcessIdentity daemon = ProcessIdentity.of(pid);
+
+            session.kill();
+            Eventually.equal(false, daemon::isAlive);
             task.kill();
             exit(task);
             task.remove();

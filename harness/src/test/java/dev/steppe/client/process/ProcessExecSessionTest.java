@@ -15,7 +15,7 @@ final class ProcessExecSessionTest {
         String command = "until [ \"$(stty size)\" = \"31 97\" ]; do sleep 0.02; done; exit 7";
         Process process =
                 new ProcessBuilder("sh", "-c", "sleep 2; exec script -qefc '" + command + "' /dev/null").start();
-        ProcessExecSession session = new ProcessExecSession(process, (isError, bytes) -> {});
+        ProcessExecSession session = new ProcessExecSession(process, "", (isError, bytes) -> {});
         try {
             session.resize(31, 97);
             assertEquals(7, session.exit().toCompletableFuture().get(30, TimeUnit.SECONDS));
