@@ -202,7 +202,7 @@ public interface Engine extends AutoCloseable {
     /** Sets how this region schedules from now on. */
     CompletableFuture<EngineAnswer> configure(SchedulerConfig config);
 
-    /** Sets when waiting jobs of this region hold the nodes that they need ({@code engine/docs/queue.md}). */
+    /** Sets when waiting jobs of this region hold the nodes that they need ({@code engine/docs/jobs/queue.md}). */
     default CompletableFuture<EngineAnswer> setReservation(ReservationConfig config) {
         return notSupported();
     }
@@ -227,7 +227,7 @@ public interface Engine extends AutoCloseable {
     }
 
     /**
-     * Creates or changes a quota of this region ({@code engine/docs/quotas.md}). A lower limit stops nothing that runs.
+     * Creates or changes a quota of this region ({@code engine/docs/operate/quotas.md}). A lower limit stops nothing that runs.
      *
      * @param name 1 to 128 letters, digits, dashes or underscores
      */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The outcomes of entries ({@link #judged}, {@link #dropped}) may come before or after the view that contains them, and
  * in any order: a plan stops counting as soon as the view shows another placement index of its job than the plan was
  * made on, because the plan is then in the view or will be refused. Always holds: sequence numbers ascend within the
- * term, and every plan is answered once. See {@code engine/docs/evaluations.md}, Plan verification.
+ * term, and every plan is answered once. See {@code engine/docs/reference/evaluations.md}, Plan verification.
  */
 public final class PlanApplier {
     private final ApplierConfig config;

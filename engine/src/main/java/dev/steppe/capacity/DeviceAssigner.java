@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Assigns the devices of one node to all requests of one allocation ({@code engine/docs/capacity.md#devices}). Used by
+ * Assigns the devices of one node to all requests of one allocation ({@code engine/docs/reference/capacity.md#devices}). Used by
  * feasibility, search, preemption and apply, so that they always agree on whether a node has enough devices.
  *
  * <p>If an assignment for all requests exists, one is found, whatever their order. A request for whole devices gets

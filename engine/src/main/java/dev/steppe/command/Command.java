@@ -202,7 +202,7 @@ public sealed interface Command {
 
     /**
      * Fails a deployment, and reverts the job in the same entry if its update block says so; see
-     * {@code engine/docs/rollouts.md}, Rollback.
+     * {@code engine/docs/jobs/rollouts.md}, Rollback.
      *
      * @param detail which allocation, group or region; part of the description
      */
@@ -210,7 +210,7 @@ public sealed interface Command {
 
     /**
      * Restarts the stall time of a rollout in this region, as another region made progress; see
-     * {@code engine/docs/rollouts.md}, Stall time.
+     * {@code engine/docs/jobs/rollouts.md}, Stall time.
      */
     record RefreshStall(String rolloutId, JobKey job) implements Command {}
 

@@ -2,7 +2,7 @@ package dev.steppe.feasible;
 
 import org.jspecify.annotations.Nullable;
 
-/** Parses booleans as written in node attributes ({@code engine/docs/feasibility.md#drivers}). */
+/** Parses booleans as written in node attributes ({@code engine/docs/reference/feasibility.md#drivers}). */
 final class BooleanText {
     private BooleanText() {}
 

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Feasibility of CSI volumes ({@code engine/docs/feasibility.md#csi-volumes}). Each failure has its own reason. */
+/** Feasibility of CSI volumes ({@code engine/docs/reference/feasibility.md#csi-volumes}). Each failure has its own reason. */
 final class CsiVolumes {
     private static final String MULTI_WRITER = "multi-node-multi-writer";
 

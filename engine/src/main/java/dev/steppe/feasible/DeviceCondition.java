@@ -6,7 +6,7 @@ import dev.steppe.model.node.DeviceGroup;
 import java.util.Set;
 
 /**
- * A constraint on devices of one model ({@code engine/docs/feasibility.md#devices}). Its sides are
+ * A constraint on devices of one model ({@code engine/docs/reference/feasibility.md#devices}). Its sides are
  * {@link DeviceTargets} or literals.
  */
 record DeviceCondition(Constraint written, ConditionParser conditionParser) {

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * The device request of one task, evaluated on the device groups of a node
- * ({@code engine/docs/feasibility.md#devices}). Ignores which devices are in use. Immutable.
+ * ({@code engine/docs/reference/feasibility.md#devices}). Ignores which devices are in use. Immutable.
  */
 public final class DeviceMatch {
     private final DeviceAsk ask;

@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The device requests of all tasks of a group ({@code engine/docs/feasibility.md#devices}). Immutable. */
+/** The device requests of all tasks of a group ({@code engine/docs/reference/feasibility.md#devices}). Immutable. */
 final class DeviceRequirements {
     private final List<DeviceMatch> asks;
     private final boolean isExact;

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unit of device attributes ({@code engine/docs/feasibility.md#devices}). Only values of the same quantity can be
+ * A unit of device attributes ({@code engine/docs/reference/feasibility.md#devices}). Only values of the same quantity can be
  * compared.
  *
  * @param measures the quantity

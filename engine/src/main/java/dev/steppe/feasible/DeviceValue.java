@@ -4,7 +4,7 @@ import dev.steppe.model.condition.Constraint.Operator;
 import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
-/** A typed device attribute or the value that it is compared with ({@code engine/docs/feasibility.md#devices}). */
+/** A typed device attribute or the value that it is compared with ({@code engine/docs/reference/feasibility.md#devices}). */
 sealed interface DeviceValue {
     /** An amount in the smallest unit of its quantity. */
     record Amount(BigDecimal number, DeviceUnit.Quantity measures) implements DeviceValue {}

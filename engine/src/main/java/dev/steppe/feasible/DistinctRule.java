@@ -22,7 +22,7 @@ interface DistinctRule {
     /** The reason why the node was rejected. */
     String reason(NodeRow node);
 
-    /** At most one allocation per node ({@code engine/docs/feasibility.md#distinct-hosts-and-properties}). */
+    /** At most one allocation per node ({@code engine/docs/reference/feasibility.md#distinct-hosts-and-properties}). */
     final class Hosts implements DistinctRule {
         private int[] counts = new int[0];
 
@@ -47,7 +47,7 @@ interface DistinctRule {
 
     /**
      * Limits the number of allocations on nodes with the same value of a property
-     * ({@code engine/docs/feasibility.md#distinct-hosts-and-properties}).
+     * ({@code engine/docs/reference/feasibility.md#distinct-hosts-and-properties}).
      */
     final class Property implements DistinctRule {
         private static final int MOST_DIGITS = 9;

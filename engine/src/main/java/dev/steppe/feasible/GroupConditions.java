@@ -14,7 +14,7 @@ import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requirements of a group on the node itself, in the order of {@code engine/docs/feasibility.md#feasibility}:
+ * The requirements of a group on the node itself, in the order of {@code engine/docs/reference/feasibility.md#feasibility}:
  * everything except volumes, distinct constraints and free capacity. The result depends only on job and node.
  * Immutable.
  */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which nodes of one view can run one group of a job, regardless of free capacity
- * ({@code engine/docs/feasibility.md#feasibility}). Created by a {@link FeasibilityMemo}, and owned by the same
+ * ({@code engine/docs/reference/feasibility.md#feasibility}). Created by a {@link FeasibilityMemo}, and owned by the same
  * planner.
  *
  * <p>Volumes and distinct constraints depend on what the plan has placed so far: call {@link #use} before each
@@ -77,7 +77,7 @@ public final class GroupFeasibility {
     }
 
     /**
-     * The first reason why the node is infeasible, in the order of {@code engine/docs/feasibility.md#feasibility}; null
+     * The first reason why the node is infeasible, in the order of {@code engine/docs/reference/feasibility.md#feasibility}; null
      * if it is feasible.
      */
     public @Nullable String reason(int nodeOrdinal) {
@@ -136,7 +136,7 @@ public final class GroupFeasibility {
 
     /**
      * Whether results may differ within a class, so that a change of any node may help a blocked evaluation
-     * ({@code engine/docs/queue.md#blocked-evaluations}).
+     * ({@code engine/docs/jobs/queue.md#blocked-evaluations}).
      */
     public boolean escapes() {
         return cache.conditions().jobEscapes() || cache.conditions().groupEscapes();

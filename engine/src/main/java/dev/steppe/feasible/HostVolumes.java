@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Feasibility of host volumes, static and registered ones ({@code engine/docs/feasibility.md#host-volumes}). */
+/** Feasibility of host volumes, static and registered ones ({@code engine/docs/reference/feasibility.md#host-volumes}). */
 final class HostVolumes {
     static final String REASON = "missing compatible host volumes";
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Requires networks with the group's mode and with the aliases that its ports name
- * ({@code engine/docs/feasibility.md#networks}).
+ * ({@code engine/docs/reference/feasibility.md#networks}).
  */
 record NetworkRequirement(NetworkAsk ask) implements NodeRequirement {
     private static final String HOST = "host";

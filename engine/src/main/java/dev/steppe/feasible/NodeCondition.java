@@ -6,7 +6,7 @@ import dev.steppe.model.node.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed constraint or affinity on nodes ({@code engine/docs/constraints.md#operators}). Immutable.
+ * A parsed constraint or affinity on nodes ({@code engine/docs/jobs/constraints.md#operators}). Immutable.
  *
  * <p>{@code distinct_hosts} and {@code distinct_property} hold on every node, because they concern other allocations of
  * the job.
@@ -44,7 +44,7 @@ public final class NodeCondition {
         return written;
     }
 
-    /** Whether the result may differ between nodes of one class ({@code engine/docs/nodes.md#computed-class}). */
+    /** Whether the result may differ between nodes of one class ({@code engine/docs/operate/nodes.md#computed-class}). */
     boolean isUnique() {
         return left.isUnique() || right.isUnique();
     }

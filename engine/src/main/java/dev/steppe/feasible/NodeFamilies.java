@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Groups nodes into numbered families: nodes of one family have the same results for all requirements except unique
  * ones. They share computed class, drivers, networks and numbers of healthy devices
- * ({@code engine/docs/feasibility.md#what-is-remembered}). Owned by one {@link FeasibilityMemo}.
+ * ({@code engine/docs/reference/feasibility.md#what-is-remembered}). Owned by one {@link FeasibilityMemo}.
  */
 final class NodeFamilies {
     private final Map<Traits, Integer> numbers = new HashMap<>(); // look-up only, never iterated

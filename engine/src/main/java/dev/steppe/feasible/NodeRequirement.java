@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A requirement of a group on the node itself, independent of other allocations
- * ({@code engine/docs/feasibility.md#feasibility}).
+ * ({@code engine/docs/reference/feasibility.md#feasibility}).
  */
 interface NodeRequirement {
     /** Whether the node meets it. Allocates nothing for simple conditions. */
@@ -90,7 +90,7 @@ interface NodeRequirement {
         }
     }
 
-    /** Healthy drivers for all tasks ({@code engine/docs/feasibility.md#drivers}). */
+    /** Healthy drivers for all tasks ({@code engine/docs/reference/feasibility.md#drivers}). */
     record Drivers(List<String> names) implements NodeRequirement {
         private static final String ATTRIBUTE = "driver.";
 

@@ -8,12 +8,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed side of a condition ({@code engine/docs/constraints.md#targets}). A target inside a longer text is not
+ * A parsed side of a condition ({@code engine/docs/jobs/constraints.md#targets}). A target inside a longer text is not
  * interpolated.
  *
  * @param kind source of the value
  * @param text the key of an attribute or meta entry, or the literal itself
- * @param isUnique whether nodes of one class may differ in it ({@code engine/docs/nodes.md#computed-class})
+ * @param isUnique whether nodes of one class may differ in it ({@code engine/docs/operate/nodes.md#computed-class})
  */
 public record NodeTarget(Kind kind, String text, boolean isUnique) {
     private static final String ATTRIBUTE = "${attr.";

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requirements of a group that depend on other allocations: volumes, {@code distinct_hosts} and
- * {@code distinct_property} ({@code engine/docs/feasibility.md}). Owned by the planner that makes a plan, or by its
+ * {@code distinct_property} ({@code engine/docs/reference/feasibility.md}). Owned by the planner that makes a plan, or by its
  * verification.
  */
 public final class PlacementConstraints {

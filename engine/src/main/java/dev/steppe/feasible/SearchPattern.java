@@ -6,7 +6,7 @@ import dev.steppe.model.node.NodeRules;
 
 /**
  * A RE2 pattern that may match anywhere in a text, in time proportional to the length of the text
- * ({@code engine/docs/constraints.md#patterns}). A pattern that {@link PatternRules} rejects never matches.
+ * ({@code engine/docs/jobs/constraints.md#patterns}). A pattern that {@link PatternRules} rejects never matches.
  *
  * @param effortMax limit for the characters of a text times the instructions of the pattern
  */

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 
 /**
  * Which allocations must have ended before a new one may start, because they are shutting down and hold a port, core,
- * device or volume that it takes over ({@code engine/docs/capacity.md#allocations-that-are-shutting-down}).
+ * device or volume that it takes over ({@code engine/docs/reference/capacity.md#allocations-that-are-shutting-down}).
  */
 public final class StartOrder {
     private StartOrder() {}

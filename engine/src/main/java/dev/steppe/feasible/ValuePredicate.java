@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An operator with a prepared right side ({@code engine/docs/constraints.md#operators}). */
+/** An operator with a prepared right side ({@code engine/docs/jobs/constraints.md#operators}). */
 @FunctionalInterface
 interface ValuePredicate {
     /** Whether the operator holds for this left side. */

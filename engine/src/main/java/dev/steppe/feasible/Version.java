@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A version such as {@code 1.4}, {@code v2.0.0-beta1}, {@code 1.3.0+ent} or {@code 4.18.0-305.el8.x86_64}
- * ({@code engine/docs/constraints.md#versions}). Omitted segments are 0. Everything after a plus sign is ignored in
+ * ({@code engine/docs/jobs/constraints.md#versions}). Omitted segments are 0. Everything after a plus sign is ignored in
  * comparisons.
  *
  * @param segments as written, at least one

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of bounds such as {@code >= 1.2, < 2} ({@code engine/docs/constraints.md#versions}). Accepts only versions.
+ * A list of bounds such as {@code >= 1.2, < 2} ({@code engine/docs/jobs/constraints.md#versions}). Accepts only versions.
  */
 final class VersionBounds implements ValuePredicate {
     private static final List<String> OPERATORS = List.of(">=", "<=", "!=", "~>", ">", "<", "=");

@@ -14,7 +14,7 @@ import dev.steppe.state.StateReads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a region accepts a valid job, however it arrives ({@code engine/docs/jobs.md#admission}). Apply and
+ * Decides whether a region accepts a valid job, however it arrives ({@code engine/docs/jobs/jobs.md#admission}). Apply and
  * dry runs call the same check. Stateless, any thread.
  */
 public final class Admission {

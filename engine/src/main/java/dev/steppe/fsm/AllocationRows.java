@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Builds the changed rows of allocations that one entry stops, disconnects or reconnects
- * ({@code engine/docs/allocations.md#client-reports}).
+ * ({@code engine/docs/reference/allocations.md#client-reports}).
  */
 final class AllocationRows {
     private AllocationRows() {}

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commands of operators and leader tasks for deployments of this region
- * ({@code engine/docs/deployments.md#failure-and-rollback}).
+ * ({@code engine/docs/jobs/deployments.md#failure-and-rollback}).
  */
 final class DeploymentCommands {
     private DeploymentCommands() {}

@@ -95,7 +95,7 @@ final class DeploymentDeltas {
 
     /**
      * The first canary determines how many are desired, unless the deployment already has a number
-     * ({@code engine/docs/deployments.md#canaries}).
+     * ({@code engine/docs/jobs/deployments.md#canaries}).
      */
     private static Canaries canaries(Canaries before, Delta delta) {
         if (delta.canaries.isEmpty()) {

@@ -238,8 +238,8 @@ final class DeploymentTransitions {
     }
 
     /**
-     * Fails a non-terminal deployment ({@code engine/docs/deployments.md#failure-and-rollback},
-     * {@code engine/docs/rollouts.md#rollback}). A pending deployment only loses its staged version. Otherwise, if its
+     * Fails a non-terminal deployment ({@code engine/docs/jobs/deployments.md#failure-and-rollback},
+     * {@code engine/docs/jobs/rollouts.md#rollback}). A pending deployment only loses its staged version. Otherwise, if its
      * version is current and one of its groups has auto-revert, the job is reverted to the newest stable version; the
      * job is evaluated again in any case.
      */

@@ -12,7 +12,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.refusal.RefusalCode;
 import java.util.List;
 
-/** Begins and ends the drains of nodes ({@code engine/docs/nodes.md#draining}). */
+/** Begins and ends the drains of nodes ({@code engine/docs/operate/nodes.md#draining}). */
 final class DrainCommands {
     private DrainCommands() {}
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a row may be collected; shared by the leader's garbage collector and apply. Created for one state and
  * used by one thread. Collecting rows that it approved does not change its other answers.
  *
- * <p>Follows {@code engine/docs/garbage-collection.md#what-may-go}, and keeps more rows where a planner would decide
+ * <p>Follows {@code engine/docs/operate/garbage-collection.md#what-may-go}, and keeps more rows where a planner would decide
  * differently without them. While a job is not stopped, it keeps the last allocation of each name, allocations whose
  * data a volume holds, the canaries of an unfinished deployment, and the rows that show whether a version was placed
  * and deployed. The number of these rows is bounded by the size of the job, not by time.
@@ -95,7 +95,7 @@ public final class GarbageCollectionRules {
 
     /**
      * Whether its data in a host volume are reserved for a replacement
-     * ({@code engine/docs/feasibility.md#host-volumes}).
+     * ({@code engine/docs/reference/feasibility.md#host-volumes}).
      */
     private boolean hasLeftData(Allocation row) {
         Set<AllocationId> known = claiming;
@@ -139,7 +139,7 @@ public final class GarbageCollectionRules {
 
     /**
      * Whether it still counts as a canary of the current version although it has ended
-     * ({@code engine/docs/deployments.md#canaries}).
+     * ({@code engine/docs/jobs/deployments.md#canaries}).
      */
     private boolean isCountedCanary(Allocation row, JobVersion job) {
         Deployment deployment = state.deployment(row.origin().deploymentId());
@@ -163,7 +163,7 @@ public final class GarbageCollectionRules {
     /**
      * Whether an allocation that is shutting down counts as complete without a report, so that it holds its ports,
      * cores, devices and volumes no longer: its tasks were killed long ago, and its client has not reported their end
-     * ({@code engine/docs/capacity.md#allocations-that-are-shutting-down}).
+     * ({@code engine/docs/reference/capacity.md#allocations-that-are-shutting-down}).
      */
     public boolean hasEndedInSilence(Allocation row) {
         NodeRow node = row.isShuttingDown() ? state.node(row.nodeId()) : null;
@@ -212,7 +212,7 @@ public final class GarbageCollectionRules {
 
     /**
      * Whether other regions may still request the outcome of its rollout
-     * ({@code engine/docs/rollouts.md#operator-actions}). There is no time limit, and this region does not know when
+     * ({@code engine/docs/jobs/rollouts.md#operator-actions}). There is no time limit, and this region does not know when
      * the last one has finished. A later successful rollout proves that this one has ended in all regions. So a purged
      * job leaves one such row, plus those of later failed rollouts.
      */

@@ -79,7 +79,7 @@ final class JobCommands {
 
     /**
      * Stores {@code job} as the new current version unless its specification is unchanged, and creates an evaluation in
-     * either case ({@code engine/docs/jobs.md#submission}).
+     * either case ({@code engine/docs/jobs/jobs.md#submission}).
      *
      * @param specVersion earlier version that has the same specification after a revert; -1 = none
      */
@@ -161,7 +161,7 @@ final class JobCommands {
 
     /**
      * Removes the job; the evaluation created here stops its allocations
-     * ({@code engine/docs/jobs.md#stopping-and-purging}).
+     * ({@code engine/docs/jobs/jobs.md#stopping-and-purging}).
      */
     static CommandOutcome purge(EntryTx entry, Command.PurgeJob command) {
         JobKey key = command.job();
@@ -217,7 +217,7 @@ final class JobCommands {
     }
 
     /**
-     * The refusal if the job exists with another type or lineage ({@code engine/docs/jobs.md#submission}); null
+     * The refusal if the job exists with another type or lineage ({@code engine/docs/jobs/jobs.md#submission}); null
      * otherwise.
      */
     static @Nullable CommandOutcome otherKind(EntryTx entry, Job job) {

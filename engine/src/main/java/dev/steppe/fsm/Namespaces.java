@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which namespaces exist, and what keeps one from being deleted ({@code engine/docs/jobs.md#namespaces}). Stateless,
+ * Which namespaces exist, and what keeps one from being deleted ({@code engine/docs/jobs/jobs.md#namespaces}). Stateless,
  * any thread.
  */
 public final class Namespaces {

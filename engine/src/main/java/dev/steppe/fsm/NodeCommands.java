@@ -29,7 +29,7 @@ import java.util.TreeSet;
 /**
  * Commands that register nodes and change their status and eligibility. The same entry creates an evaluation for each
  * affected job: those with allocations on the nodes and those that run on every node
- * ({@code engine/docs/nodes.md#evaluations}). If only one node changes, the evaluations name it.
+ * ({@code engine/docs/operate/nodes.md#evaluations}). If only one node changes, the evaluations name it.
  */
 final class NodeCommands {
     private NodeCommands() {}

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the verified parts of one plan ({@code engine/docs/evaluations.md#plan-verification}). Used once. */
+/** Writes the verified parts of one plan ({@code engine/docs/reference/evaluations.md#plan-verification}). Used once. */
 final class PlanEffect {
     private static final String EVICTED = "makes room for a more important one";
 

@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * terminal); a terminal or lost allocation stays so, because it may have been replaced. A terminal allocation is
  * unhealthy unless it completed and its job runs to completion. For a stopped allocation the status is stored and the
  * health ignored. A job gets one evaluation if a desired allocation ended or one reconnected
- * ({@code engine/docs/allocations.md#client-reports}).
+ * ({@code engine/docs/reference/allocations.md#client-reports}).
  */
 final class ReportCommands {
     private final EntryTx entry;

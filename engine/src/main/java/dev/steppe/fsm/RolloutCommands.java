@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** This region's part of multi-region rollouts ({@code engine/docs/rollouts.md#requests-between-regions}). */
+/** This region's part of multi-region rollouts ({@code engine/docs/jobs/rollouts.md#requests-between-regions}). */
 final class RolloutCommands {
     /** Highest version that can be staged: leaves numbers for later submissions, and is exact in JSON. */
     private static final long VERSION_MAX = 1L << 53;
@@ -165,7 +165,7 @@ final class RolloutCommands {
                 && entry.state().follows(ApplyRule.HEALTH_COUNTS_UNTIL_SUCCESS);
     }
 
-    /** A stall time is only ever extended ({@code engine/docs/rollouts.md#stall-time}). */
+    /** A stall time is only ever extended ({@code engine/docs/jobs/rollouts.md#stall-time}). */
     static CommandOutcome refreshStall(EntryTx entry, Command.RefreshStall command) {
         Deployment deployment = find(entry, command.job(), command.rolloutId());
         RolloutMembership membership = deployment == null ? null : deployment.membership();

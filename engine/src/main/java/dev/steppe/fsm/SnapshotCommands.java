@@ -20,7 +20,7 @@ import java.util.Locale;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Replaces the state by an operator's snapshot ({@code engine/docs/snapshots.md}). Its image arrives in chunks, which
+ * Replaces the state by an operator's snapshot ({@code engine/docs/internals/snapshots.md}). Its image arrives in chunks, which
  * wait in the key-value table, so that a server that restarts or joins meanwhile has them too.
  */
 final class SnapshotCommands {

@@ -34,8 +34,8 @@ final class VersionCommands {
     }
 
     /**
-     * Scales a group ({@code engine/docs/jobs.md#scaling}, for multi-region jobs
-     * {@code engine/docs/rollouts.md#operator-actions}).
+     * Scales a group ({@code engine/docs/jobs/jobs.md#scaling}, for multi-region jobs
+     * {@code engine/docs/jobs/rollouts.md#operator-actions}).
      */
     CommandOutcome scale(EntryTx entry, Command.ScaleGroup command) {
         JobVersion current = entry.state().job(command.job());
@@ -199,7 +199,7 @@ final class VersionCommands {
 
     /**
      * Creates an evaluation, and reschedules failed allocations if requested
-     * ({@code engine/docs/rescheduling.md#rescheduling-by-hand}).
+     * ({@code engine/docs/jobs/rescheduling.md#rescheduling-by-hand}).
      */
     static CommandOutcome evaluate(EntryTx entry, Command.EvaluateJob command) {
         JobKey key = command.job();

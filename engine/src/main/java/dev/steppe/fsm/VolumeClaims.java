@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Claims of allocations on registered volumes, made when an allocation is placed. The claim on a CSI volume is released
  * when the allocation has ended, or when it is stopped before its client has reported it. A host volume is claimed only
  * by sticky requests, and stays claimed after the allocation ends: until a replacement has taken over the data, or the
- * allocation is collected ({@code engine/docs/feasibility.md#host-volumes}).
+ * allocation is collected ({@code engine/docs/reference/feasibility.md#host-volumes}).
  */
 final class VolumeClaims {
     private VolumeClaims() {}

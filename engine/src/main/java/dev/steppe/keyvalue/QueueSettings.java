@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What operators have set about the queue of waiting jobs ({@code engine/docs/queue.md}).
+ * What operators have set about the queue of waiting jobs ({@code engine/docs/jobs/queue.md}).
  *
  * @param pools the reservation settings of node pools that have their own
  * @param weights of the namespaces that have one; empty = namespaces have no shares

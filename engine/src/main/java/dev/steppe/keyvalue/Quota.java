@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The specification of a quota ({@code engine/docs/quotas.md}).
+ * The specification of a quota ({@code engine/docs/operate/quotas.md}).
  *
  * @param limit what this region enforces
  * @param otherRegions the limits that the specification gives for other regions, which have no effect here

@@ -1,7 +1,7 @@
 package dev.steppe.leader;
 
 /**
- * Times and limits of the broker; see {@code engine/docs/evaluations.md}, Leases.
+ * Times and limits of the broker; see {@code engine/docs/reference/evaluations.md}, Leases.
  *
  * @param leaseMs how long a planner may hold a lease without extending it; 1 and up
  * @param deliveriesMax after this many deliveries without an answer the evaluation fails; 1 and up

@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a deployment has failed, by its row and the time; see {@code engine/docs/deployments.md}, Progress
- * deadline, and {@code engine/docs/rollouts.md}, Stall time.
+ * Decides when a deployment has failed, by its row and the time; see {@code engine/docs/jobs/deployments.md}, Progress
+ * deadline, and {@code engine/docs/jobs/rollouts.md}, Stall time.
  */
 final class DeploymentRules {
     private DeploymentRules() {}

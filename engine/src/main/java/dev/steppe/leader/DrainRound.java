@@ -22,7 +22,7 @@ import java.util.TreeSet;
 
 /**
  * Decides which allocations leave draining nodes now, and which of the nodes are empty, by one view
- * ({@code engine/docs/nodes.md#draining}). Used once: first {@link #visit} for every draining node, then
+ * ({@code engine/docs/operate/nodes.md#draining}). Used once: first {@link #visit} for every draining node, then
  * {@link #spare}.
  */
 final class DrainRound {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which ended allocations hand their data to a replacement, read from a view
- * ({@code engine/docs/garbage-collection.md#the-disks-of-clients}).
+ * ({@code engine/docs/operate/garbage-collection.md#the-disks-of-clients}).
  *
  * <p>A replacement may itself be stopped before it has the data, so chains of replacements are followed. An allocation
  * that has failed ends a chain: it had taken the data over.

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * that never reached the log therefore never counts. The exception is a woken evaluation that finds no node again,
  * whose row says that already.
  *
- * <p>See {@code engine/docs/evaluations.md}, Order of planning, and {@code engine/docs/queue.md}.
+ * <p>See {@code engine/docs/reference/evaluations.md}, Order of planning, and {@code engine/docs/jobs/queue.md}.
  */
 public final class EvalBroker {
     private final BrokerConfig config;

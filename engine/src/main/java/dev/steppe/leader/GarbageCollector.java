@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds rows that nothing depends on any more, and proposes their removal; see
- * {@code engine/docs/garbage-collection.md}. Owned by the leader agent. Time is log time.
+ * {@code engine/docs/operate/garbage-collection.md}. Owned by the leader agent. Time is log time.
  *
  * <p>A pass scans one table after the other, a few rows in each duty cycle, and continues where it stopped. It proposes
  * one bounded command at a time and waits until a view shows it, so that a long backlog never fills the log. A new

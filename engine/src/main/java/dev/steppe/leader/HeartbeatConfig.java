@@ -2,7 +2,7 @@ package dev.steppe.leader;
 
 /**
  * How long nodes may be silent. All times are multiples of the interval, so that a region with short heartbeats is
- * quick in everything ({@code engine/docs/nodes.md#heartbeats}).
+ * quick in everything ({@code engine/docs/operate/nodes.md#heartbeats}).
  *
  * @param intervalMs the shortest time between two heartbeats of a node that a client is asked for
  * @param beatsPerSecond with many nodes the time between heartbeats grows, so that the leader gets no more than this

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Empties the draining nodes of its region ({@code engine/docs/nodes.md#draining}): marks allocations to migrate, as
+ * Empties the draining nodes of its region ({@code engine/docs/operate/nodes.md#draining}): marks allocations to migrate, as
  * many at a time as their groups can spare, and ends the drains of empty nodes. Time is log time. Owned by the leader
  * agent. Everything it needs is in the state, so that a new leader goes on where the last one stopped.
  */

@@ -208,7 +208,7 @@ public final class PlannerAgent implements WakeableAgent {
     /**
      * Makes the next step. An exception that is not a broken invariant, such as one of an embedder's own scorer, ends
      * the evaluation with a conclusion that describes it, or null if it cannot be described; see
-     * {@code engine/docs/evaluations.md}, Leases.
+     * {@code engine/docs/reference/evaluations.md}, Leases.
      */
     private @Nullable Step plan(Work work) {
         StateView newest = published.get();

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a job in all regions before a submission writes anything; see {@code engine/docs/rollouts.md},
+ * The state of a job in all regions before a submission writes anything; see {@code engine/docs/jobs/rollouts.md},
  * Submission.
  */
 final class Probe {

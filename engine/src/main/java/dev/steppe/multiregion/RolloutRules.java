@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Decides the next step of a rollout. The result depends on the status alone, so any number of regions may run these
- * rules at the same time; see {@code engine/docs/rollouts.md}, Order and Completion.
+ * rules at the same time; see {@code engine/docs/jobs/rollouts.md}, Order and Completion.
  *
  * <p>Why never more than max_parallel regions run: a region is started only as the first pending one of a status. If
  * starting X is APPLIED, X was pending since it was read; another region that started one meanwhile must have started X

@@ -4,7 +4,7 @@ import dev.steppe.model.rollout.RolloutMembership;
 import java.util.Arrays;
 
 /**
- * Detects whether any region made progress since the last look; see {@code engine/docs/rollouts.md}, Stall time. Reset
+ * Detects whether any region made progress since the last look; see {@code engine/docs/jobs/rollouts.md}, Stall time. Reset
  * when leadership is lost.
  *
  * <p>An expired stall time is not enough: every region must have been read without progress for two ticks. A new

@@ -25,7 +25,7 @@ import java.util.TreeSet;
  * the first regions; or takes everything back. Replies once. The arbiter is the region whose name sorts first: of two
  * concurrent submissions one is refused there, before it wrote anything elsewhere. Two that have no region in common
  * see each other because both look at all regions after they have staged the job in their first one. Owned by the
- * watcher. See {@code engine/docs/rollouts.md}, Submission.
+ * watcher. See {@code engine/docs/jobs/rollouts.md}, Submission.
  */
 final class Submission implements IntentOutbox.AnswerHandler {
     private enum Phase {

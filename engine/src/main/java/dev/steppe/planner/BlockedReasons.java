@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Derives from a plan draft which changes may unblock the groups that found no node; see {@code engine/docs/queue.md},
+ * Derives from a plan draft which changes may unblock the groups that found no node; see {@code engine/docs/jobs/queue.md},
  * Blocked evaluations.
  */
 final class BlockedReasons {

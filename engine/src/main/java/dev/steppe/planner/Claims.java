@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of one view that waiting jobs claim, which planners keep other jobs from
- * ({@code engine/docs/queue.md#claims}). Immutable; the leader publishes it with that view.
+ * ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
  */
 public final class Claims {
     /** No job waits. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The region's nodes from the perspective of a job that runs on every node. */
 final class FleetNodes implements SystemNodes {
     /**
-     * Matches clients that do not report deployment health for such jobs; see {@code engine/docs/system-jobs.md},
+     * Matches clients that do not report deployment health for such jobs; see {@code engine/docs/jobs/system-jobs.md},
      * Updates.
      */
     private static final NodeCondition TELLS_NO_HEALTH = NodeCondition.of(

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The verdict of every ready node on one more allocation of a group, with the reasons shown to operators; see
- * {@code engine/docs/feasibility.md}, Reasons. Used for one report.
+ * {@code engine/docs/reference/feasibility.md}, Reasons. Used for one report.
  */
 final class FleetVerdicts {
     private final StateView view;

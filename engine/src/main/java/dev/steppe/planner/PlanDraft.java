@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the plan of one attempt; see {@code engine/docs/evaluations.md}, Plans. Used once, with the planner's search.
+ * Builds the plan of one attempt; see {@code engine/docs/reference/evaluations.md}, Plans. Used once, with the planner's search.
  */
 final class PlanDraft {
     private final ProposedState proposal;
@@ -373,7 +373,7 @@ final class PlanDraft {
     }
 
     /**
-     * The nodes that are treated specially for this allocation; see {@code engine/docs/rescheduling.md}, Choosing a
+     * The nodes that are treated specially for this allocation; see {@code engine/docs/jobs/rescheduling.md}, Choosing a
      * node.
      */
     private Wish.Where where(Placement wanted, GroupContext now) {

@@ -256,7 +256,7 @@ public final class Planner {
 
         /**
          * Plans a system job. The reconciler needs to know which nodes have capacity; see
-         * {@code engine/docs/system-jobs.md}, Full nodes.
+         * {@code engine/docs/jobs/system-jobs.md}, Full nodes.
          */
         private PlanAttempt onEveryNode(ReconcileInput reconcileInput) {
             JobVersion job = reconcileInput.job();

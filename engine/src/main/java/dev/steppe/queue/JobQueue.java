@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs that wait for capacity, and who gets it next ({@code engine/docs/queue.md}). Owned by the broker.
+ * The jobs that wait for capacity, and who gets it next ({@code engine/docs/jobs/queue.md}). Owned by the broker.
  *
  * <p>After {@link #dispatch} no waiter sleeps that could use a node which no job ahead of it claims. A node is offered
  * to the queue when it gains capacity, when a claim on it ends, and when a new waiter might fit on it. It is granted to

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which waiters hold nodes, and when their choice is reviewed ({@code engine/docs/queue.md#reservations}).
+ * Decides which waiters hold nodes, and when their choice is reviewed ({@code engine/docs/jobs/queue.md#reservations}).
  * Owned by {@link JobQueue}.
  *
  * <p>Waiters with the same requirements form a line, of which only the first few hold nodes. The work therefore does

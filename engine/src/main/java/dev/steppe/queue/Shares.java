@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Dominant-resource fairness between namespaces ({@code engine/docs/queue.md#shares}). Exists only while a namespace
+ * Dominant-resource fairness between namespaces ({@code engine/docs/jobs/queue.md#shares}). Exists only while a namespace
  * has a weight and jobs wait. Owned by {@link JobQueue}.
  */
 final class Shares {

@@ -3,7 +3,7 @@
  * capacity to the first ones that can use it, and reserves nodes for jobs that smaller ones would starve.
  *
  * <p>The queue is deterministic, belongs to the leader's broker, and is rebuilt from a view. It only claims nodes:
- * planners place allocations ({@code planner}), and apply verifies them. See {@code engine/docs/queue.md}.
+ * planners place allocations ({@code planner}), and apply verifies them. See {@code engine/docs/jobs/queue.md}.
  */
 @NullMarked
 package dev.steppe.queue;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a group needs of a node besides CPU, memory and disk: ports, cores, devices, and a slot where the node limits
- * its number of allocations; see {@code engine/docs/capacity.md}. Owned by the group's {@link GroupTerms}.
+ * its number of allocations; see {@code engine/docs/reference/capacity.md}. Owned by the group's {@link GroupTerms}.
  */
 final class AssignableResources {
     private static final NodeOffer TOO_MANY_ALLOCATIONS = new NodeOffer.Missing("max allocation exceeded");

@@ -9,7 +9,7 @@ import dev.steppe.rank.score.FitScore;
 import dev.steppe.state.proposal.ProposedState;
 
 /**
- * The policies {@code binpack} and {@code spread} as scorers; see {@code engine/docs/scoring.md}, Algorithms. They add
+ * The policies {@code binpack} and {@code spread} as scorers; see {@code engine/docs/reference/scoring.md}, Algorithms. They add
  * up the live allocations of the node; the search computes the same scores from its columns. Stateless, any thread.
  */
 public final class FitPolicy implements Scorer {

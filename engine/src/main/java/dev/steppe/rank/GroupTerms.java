@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The request of one group of a version, and all terms that score nodes for it on one {@link ProposedState}; see
- * {@code engine/docs/scoring.md}. Reused for all allocations of the group; every placement and stop must be reported to
+ * {@code engine/docs/reference/scoring.md}. Reused for all allocations of the group; every placement and stop must be reported to
  * it. Owned by one {@link PlacementSearch}.
  *
  * <p>Most nodes differ only in fullness: they have no allocation of the group and no penalty, and the group has no

@@ -6,7 +6,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Nodes by free capacity, for queries such as "the fullest node that fits this request" at a cost that hardly grows
- * with the fleet. Owned by one planner; allocates nothing after warm-up. See {@code engine/docs/scoring.md}, Search.
+ * with the fleet. Owned by one planner; allocates nothing after warm-up. See {@code engine/docs/reference/scoring.md}, Search.
  *
  * <p>Nodes of similar capacity share a {@link CapacityGrid}. A search visits its cells from the most promising one on,
  * and the nodes of a cell by class and ordinal, until it has enough candidates. The result is therefore within one cell

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds nodes for the allocations of one plan after another; see {@code engine/docs/scoring.md}. Owned by one planner.
+ * Finds nodes for the allocations of one plan after another; see {@code engine/docs/reference/scoring.md}. Owned by one planner.
  *
  * <p>In a small fleet, and where every node must be scored individually, the search visits all ready, feasible nodes
  * that fit, so its result is optimal: amounts and scores come from columns, and the detailed {@link NodeOffer} is

@@ -5,7 +5,7 @@ import dev.steppe.state.proposal.ProposedState;
 
 /**
  * One term of a node's score; the score is the mean of all terms that are not {@link #ABSENT}, see
- * {@code engine/docs/scoring.md}. An embedder's scorers are added to the built-in terms; a scorer named {@link #POLICY}
+ * {@code engine/docs/reference/scoring.md}. An embedder's scorers are added to the built-in terms; a scorer named {@link #POLICY}
  * replaces the built-in term for the fullness of a node.
  *
  * <p>Called by several planners concurrently, each with its own arguments. The result must depend on the arguments

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies the allocations of one group by the state of their nodes, and finds the group specification and policies
- * that apply to them; see {@code engine/docs/reconciliation.md}, Allocation states.
+ * that apply to them; see {@code engine/docs/internals/reconciliation.md}, Allocation states.
  */
 final class AllocationClassifier {
     /** How early a follow-up may come, as follow-ups that are due within this time are combined. */

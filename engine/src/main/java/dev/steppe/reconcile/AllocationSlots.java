@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The name ordinals of one group and their number of holders; see {@code engine/docs/reconciliation.md}, Names. A
+ * The name ordinals of one group and their number of holders; see {@code engine/docs/internals/reconciliation.md}, Names. A
  * canary may have the same name as the allocation that it will replace.
  */
 final class AllocationSlots {

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deployment state of a job's current version; see {@code engine/docs/deployments.md}, Success and cancellation. A
+ * The deployment state of a job's current version; see {@code engine/docs/jobs/deployments.md}, Success and cancellation. A
  * pending deployment of another version belongs to a staged version and is ignored.
  *
  * @param current latest deployment of the current version unless it succeeded; null if there is none

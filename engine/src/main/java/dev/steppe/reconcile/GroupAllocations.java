@@ -23,7 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The allocations of one group, sorted by what happens to them; see {@code engine/docs/reconciliation.md}, Steps. Also
+ * The allocations of one group, sorted by what happens to them; see {@code engine/docs/internals/reconciliation.md}, Steps. Also
  * stops lost and surplus allocations. Used once.
  */
 final class GroupAllocations {

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what one group with a count above 0 places, updates and migrates; see {@code engine/docs/reconciliation.md},
+ * Decides what one group with a count above 0 places, updates and migrates; see {@code engine/docs/internals/reconciliation.md},
  * Steps. Used once.
  */
 final class GroupReconciler {

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the desired state of a service or batch job with its allocations; see {@code engine/docs/reconciliation.md},
+ * Compares the desired state of a service or batch job with its allocations; see {@code engine/docs/internals/reconciliation.md},
  * Service and batch jobs.
  */
 public final class Reconciler {

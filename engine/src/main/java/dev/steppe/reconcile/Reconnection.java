@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for allocations whose node has reconnected whether they or their replacements go on; see
- * {@code engine/docs/disconnects.md}, Reconnection.
+ * {@code engine/docs/jobs/disconnects.md}, Reconnection.
  */
 final class Reconnection {
     /** The allocations that go on. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the allocations of a group into those to reschedule now, those to reschedule later, and those that stay; see
- * {@code engine/docs/rescheduling.md}. An allocation that waits for its delay or has no attempt left stays and keeps
+ * {@code engine/docs/jobs/rescheduling.md}. An allocation that waits for its delay or has no attempt left stays and keeps
  * its name. An allocation in none of the three sets no longer counts.
  */
 final class RescheduleSplit {

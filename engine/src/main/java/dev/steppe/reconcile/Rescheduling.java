@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * When a failed allocation is rescheduled, and which attempts its replacement remembers; see
- * {@code engine/docs/rescheduling.md}.
+ * {@code engine/docs/jobs/rescheduling.md}.
  */
 public final class Rescheduling {
     /** The result of {@link #dueMs} if the allocation is not rescheduled. */

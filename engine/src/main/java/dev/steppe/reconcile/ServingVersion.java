@@ -84,7 +84,7 @@ final class ServingVersion {
     /**
      * The version to place as a replacement of {@code previous}, or as a new allocation if that is null: the newest
      * version that was promoted or needed no canaries, or the current version if no such version is known. See
-     * {@code engine/docs/deployments.md}, Canaries.
+     * {@code engine/docs/jobs/deployments.md}, Canaries.
      */
     JobVersion versionFor(@Nullable Allocation previous) {
         boolean isSameIncarnation = previous != null

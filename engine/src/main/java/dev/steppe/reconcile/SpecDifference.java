@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the versions of a group to find out whether an allocation needs a restart; see
- * {@code engine/docs/reconciliation.md}, Updates. Changes of tasks, drivers, environments, resources, merged meta,
+ * {@code engine/docs/internals/reconciliation.md}, Updates. Changes of tasks, drivers, environments, resources, merged meta,
  * configuration, or of what the group needs of a node are destructive. Changes of counts, constraints, priorities and
  * policies are made in place. Used for one group of one version.
  */

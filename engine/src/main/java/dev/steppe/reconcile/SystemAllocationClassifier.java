@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies the live allocations of a system job; see {@code engine/docs/system-jobs.md}, What happens to an
+ * Classifies the live allocations of a system job; see {@code engine/docs/jobs/system-jobs.md}, What happens to an
  * allocation.
  */
 final class SystemAllocationClassifier {

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles one group of a system job on all nodes; see {@code engine/docs/system-jobs.md}, Full nodes. Used once:
+ * Reconciles one group of a system job on all nodes; see {@code engine/docs/jobs/system-jobs.md}, Full nodes. Used once:
  * report every allocation and every free name, then call {@link #evaluate}, then {@link #place}.
  */
 final class SystemGroupReconciler {
@@ -153,7 +153,7 @@ final class SystemGroupReconciler {
     }
 
     /**
-     * Whether the current version needs a new deployment for this group; see {@code engine/docs/system-jobs.md},
+     * Whether the current version needs a new deployment for this group; see {@code engine/docs/jobs/system-jobs.md},
      * Updates.
      */
     boolean needsDeployment() {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the desired state of a SYSTEM or SYSBATCH job on every node with its allocations; see
- * {@code engine/docs/system-jobs.md}.
+ * {@code engine/docs/jobs/system-jobs.md}.
  *
  * <p>Every ready node in the job's datacenters and pool should run each name of each group. Missing allocations are
  * placed at once. Allocations of other versions are updated as the update policy allows: a limited number at a time,

@@ -85,7 +85,7 @@ public record ServerConfig(
      *
      * @param planners planners of this server, 0..64; 0 = none even while it leads
      * @param heartbeatMs the longest time between two heartbeats of a node, unless there are many nodes; after twice
-     *     this time without one the node is down ({@code engine/docs/nodes.md#heartbeats}). 0 = nodes never time out
+     *     this time without one the node is down ({@code engine/docs/operate/nodes.md#heartbeats}). 0 = nodes never time out
      * @param closing when a node on which plans keep failing becomes ineligible
      * @param retention how long ended rows are kept
      * @param history how many allocations can still be looked up after their removal; equal on all servers of a region

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies the evictions of a plan; see {@code engine/docs/preemption.md}. */
+/** Verifies the evictions of a plan; see {@code engine/docs/reference/preemption.md}. */
 final class EvictionCheck {
     private static final int PRIORITY_LEAD = 10; // the minimum difference of priorities
     private static final int PRIORITY_DEFAULT = 50; // for allocations of purged jobs

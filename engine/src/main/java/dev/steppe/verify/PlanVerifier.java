@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * An all-at-once plan is refused with its first refused row.
  *
  * <p>The quality of a plan is not verified: the score of a place within its range, which of several allocations are
- * stopped, and how much is left for later plans. See {@code engine/docs/evaluations.md}, Plan verification.
+ * stopped, and how much is left for later plans. See {@code engine/docs/reference/evaluations.md}, Plan verification.
  */
 public final class PlanVerifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();

@@ -32,7 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** IDs in comments are those of the test cases in {@code engine/docs/invariants.md}. */
+/** IDs in comments are those of the test cases in {@code engine/docs/internals/invariants.md}. */
 final class PlanApplierTest {
     private final EngineWorld world = new EngineWorld();
     private final Sink sink = new Sink();

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Device requests ({@code engine/docs/capacity.md#devices}); F13 is a case of
- * {@code engine/docs/invariants.md#test-cases}.
+ * Device requests ({@code engine/docs/reference/capacity.md#devices}); F13 is a case of
+ * {@code engine/docs/internals/invariants.md#test-cases}.
  */
 final class DeviceMatchTest {
     private static final DeviceGroup T4 = devices("nvidia", "gpu", "t4", "a", "b", "-c");

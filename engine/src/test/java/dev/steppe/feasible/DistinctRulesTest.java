@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** F08 and F09 are cases of {@code engine/docs/invariants.md#test-cases}. */
+/** F08 and F09 are cases of {@code engine/docs/internals/invariants.md#test-cases}. */
 final class DistinctRulesTest {
     private static final Constraint HOSTS = constraint("", "distinct_hosts", "");
 

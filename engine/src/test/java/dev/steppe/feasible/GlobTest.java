@@ -9,7 +9,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Datacenter globs of jobs ({@code engine/docs/nodes.md#node-pools}). */
+/** Datacenter globs of jobs ({@code engine/docs/operate/nodes.md#node-pools}). */
 final class GlobTest {
     @ParameterizedTest
     @CsvSource({

@@ -38,7 +38,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The reason text of each requirement ({@code engine/docs/feasibility.md#reasons}), and the cache of results. */
+/** The reason text of each requirement ({@code engine/docs/reference/feasibility.md#reasons}), and the cache of results. */
 final class GroupFeasibilityTest {
     private static final NodeNetwork BRIDGE = new NodeNetwork("bridge", "", List.of());
     private static final NodeNetwork PUBLIC =

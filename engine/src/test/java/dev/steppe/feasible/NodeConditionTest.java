@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Rows name their case of {@code engine/docs/invariants.md#test-cases}, or their rule. */
+/** Rows name their case of {@code engine/docs/internals/invariants.md#test-cases}, or their rule. */
 final class NodeConditionTest {
     private static final Node NODE = node();
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Patterns that would make a backtracking matcher hang, or exhaust the memory
- * ({@code engine/docs/constraints.md#patterns}).
+ * ({@code engine/docs/jobs/constraints.md#patterns}).
  */
 final class SearchPatternTest {
     /** Counts the characters that are read. */

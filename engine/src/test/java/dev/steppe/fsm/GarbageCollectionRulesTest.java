@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The table of {@code engine/docs/garbage-collection.md#what-may-go}, and the rows that are kept beyond it. */
+/** The table of {@code engine/docs/operate/garbage-collection.md#what-may-go}, and the rows that are kept beyond it. */
 final class GarbageCollectionRulesTest {
     private static final long NOW_MS = 10_000_000;
     private static final Cutoffs ALL = new Cutoffs(100, 100, 100, 100, 100);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Conditions on nodes as {@code engine/docs/constraints.md#operators} tells them, one after the other. */
+/** Conditions on nodes as {@code engine/docs/jobs/constraints.md#operators} tells them, one after the other. */
 final class SlowConditions {
     private SlowConditions() {}
 

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Which devices are what a task asks for, and how much it likes them ({@code engine/docs/feasibility.md#devices}). */
+/** Which devices are what a task asks for, and how much it likes them ({@code engine/docs/reference/feasibility.md#devices}). */
 final class SlowDevices {
     private static final String IDS = "${device.ids}";
     private static final Pattern AMOUNT = Pattern.compile("([0-9]+) ?([A-Za-z]*)");

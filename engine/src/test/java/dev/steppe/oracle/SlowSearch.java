@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which nodes could take one more allocation of a group, why the others could not, and how good they are: the words of
- * {@code engine/docs/README.md#how-steppe-schedules} as loops over everything, in floating point. Reads the model's
+ * {@code engine/docs/start/concepts.md#how-steppe-schedules} as loops over everything, in floating point. Reads the model's
  * records and nothing else.
  *
  * <p>Where the observed behaviour depends on the order of a map (marked [Q] there), the rule after "ours" holds; the

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node has the volumes of a group ({@code engine/docs/feasibility.md#host-volumes}). The view only tells
+ * Whether a node has the volumes of a group ({@code engine/docs/reference/feasibility.md#host-volumes}). The view only tells
  * rows.
  *
  * @param live what would live in the region

@@ -36,7 +36,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * S01 and the like are cases; see {@code engine/docs/invariants.md}, Test cases. Allocations request 500 MHz, 256 MiB
+ * S01 and the like are cases; see {@code engine/docs/internals/invariants.md}, Test cases. Allocations request 500 MHz, 256 MiB
  * and 150 MiB of disk.
  */
 final class PlannerTest {

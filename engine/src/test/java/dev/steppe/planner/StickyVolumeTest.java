@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes a and b have a directory {@code data} each, and jobs want theirs back; see {@code engine/docs/feasibility.md},
+ * Nodes a and b have a directory {@code data} each, and jobs want theirs back; see {@code engine/docs/reference/feasibility.md},
  * Host volumes.
  */
 final class StickyVolumeTest {

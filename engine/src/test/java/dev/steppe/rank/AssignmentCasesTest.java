@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Test cases K and S about ports, cores, devices and shortages; see {@code engine/docs/invariants.md}, Test cases. */
+/** Test cases K and S about ports, cores, devices and shortages; see {@code engine/docs/internals/invariants.md}, Test cases. */
 final class AssignmentCasesTest {
     private static final Resources BIG = new Resources(100_000, 100_000, 100_000);
     private static final SchedulerConfig OVERSUBSCRIBED = new SchedulerConfig(

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A second, direct implementation of {@code engine/docs/scoring.md}: in floating point, without caches or columns. */
+/** A second, direct implementation of {@code engine/docs/reference/scoring.md}: in floating point, without caches or columns. */
 final class ScoreOracle {
     private final Wish request;
     private final ProposedState proposal;

@@ -36,7 +36,7 @@ final class AllocationSlotsTest {
     }
 
     /**
-     * See {@code engine/docs/reconciliation.md}, Names: first names of allocations to replace, then free ones, then
+     * See {@code engine/docs/internals/reconciliation.md}, Names: first names of allocations to replace, then free ones, then
      * names beyond the count.
      */
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** See {@code engine/docs/rescheduling.md}; times in seconds. */
+/** See {@code engine/docs/jobs/rescheduling.md}; times in seconds. */
 final class ReschedulingTest {
     private static final long NOW_S = 100_000;
 

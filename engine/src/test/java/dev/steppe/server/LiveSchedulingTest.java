@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Jobs of every type in a whole engine: command, log, leader, planner, applier, apply. The test drives the clock, so
- * that waiting takes no time. IDs in comments are those of the test cases in {@code engine/docs/invariants.md}.
+ * that waiting takes no time. IDs in comments are those of the test cases in {@code engine/docs/internals/invariants.md}.
  */
 final class LiveSchedulingTest {
     private static final JobKey KEY = JobKey.of("app");

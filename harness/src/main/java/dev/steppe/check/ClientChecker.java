@@ -6,7 +6,7 @@ import java.util.Arrays;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Checks the rules for clients (C1 to C4) and for the state (H1, H2) in {@code harness/docs/checks.md}.
+ * Checks the rules for clients (C1 to C4) and for the state (H1, H2) in {@code engine/docs/internals/checks.md}.
  *
  * <p>Clients append to a single list, each command with a unique id, and the state's hash after a command identifies
  * the whole list up to it. Therefore one comparison per answer shows whether the answer belongs to the common history.

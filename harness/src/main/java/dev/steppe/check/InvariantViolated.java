@@ -1,6 +1,6 @@
 package dev.steppe.check;
 
-/** A rule in {@code harness/docs/checks.md} was broken. */
+/** A rule in {@code engine/docs/internals/checks.md} was broken. */
 public final class InvariantViolated extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the rules for the replicated log (R1 to R14) in {@code harness/docs/checks.md} in a simulated group. Called at
+ * Checks the rules for the replicated log (R1 to R14) in {@code engine/docs/internals/checks.md} in a simulated group. Called at
  * every start, stop and agent turn of a member; checks only the member concerned. {@link #tap} checks the frames.
  */
 public final class RaftChecker {

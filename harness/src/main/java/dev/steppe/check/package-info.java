@@ -1,5 +1,5 @@
 /**
- * Which rule in {@code harness/docs/checks.md} does a run break?
+ * Which rule in {@code engine/docs/internals/checks.md} does a run break?
  *
  * <p>{@link dev.steppe.check.RaftChecker} and {@link dev.steppe.check.ClientChecker} observe a simulated group after
  * every event and throw {@link dev.steppe.check.InvariantViolated}. They rely on what they observed, not on what

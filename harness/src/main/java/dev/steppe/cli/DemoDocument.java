@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.demo.DemoReport;
 
-/** The demo's report as a JSON document; see {@code harness/docs/commands.md}, demo. */
+/** The demo's report as a JSON document; see {@code engine/docs/reference/commands.md}, demo. */
 final class DemoDocument {
     private final DemoReport report;
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** A report as a JSON document; see {@code harness/docs/gate.md}. */
+/** A report as a JSON document; see {@code engine/docs/measure/gate.md}. */
 public final class GateDocument {
     private GateDocument() {}
 

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads a job file in HCL or in Nomad's JSON format; see {@code engine/docs/job-file.md}. The content decides which of
+ * Reads a job file in HCL or in Nomad's JSON format; see {@code engine/docs/reference/job-file.md}. The content decides which of
  * them it is, not the name of the file.
  */
 public final class JobFileReader {

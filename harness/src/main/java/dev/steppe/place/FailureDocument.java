@@ -11,7 +11,7 @@ import dev.steppe.model.rollout.Deployment;
 import java.util.List;
 
 /**
- * Failed groups and deployments in the JSON format of {@code steppe place}; see {@code harness/docs/commands.md},
+ * Failed groups and deployments in the JSON format of {@code steppe place}; see {@code engine/docs/reference/commands.md},
  * place.
  */
 final class FailureDocument {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class TaskFieldsPageTest {
     @Test
     void isWarnedOnlyOfItsUnregisteredService() throws IOException {
-        String page = Files.readString(Path.of("docs", "task-fields.md"));
+        String page = Files.readString(Path.of("../engine/docs/reference/task-fields.md"));
         String file = page.substring(page.indexOf("job \"shop\""), page.lastIndexOf("```"));
         JobFileReading reading = JobFileReader.read(
                 "page", file.getBytes(StandardCharsets.UTF_8), JobVariables.NONE, Functions.withoutFiles());

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class GateWorkflowTest {
     @Test
     void isShortAndInUse() throws Exception {
-        String offered = Files.readString(Path.of("docs", "gate-workflow.yml"));
+        String offered = Files.readString(Path.of("../engine/docs/measure/gate-workflow.yml"));
         assertEquals(Files.readString(Path.of("..", ".github", "workflows", "gate.yml")), offered);
         assertTrue(offered.lines().count() <= 25);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class OperatePageTest {
-    private static final Path PAGE = Path.of("docs", "agent.md");
+    private static final Path PAGE = Path.of("../engine/docs/operate/agent.md");
     private static final String ADDRESSES = "127.0.";
     /** The servers of the page, by region. */
     private static final List<String> SERVERS = List.of("1.1", "1.2", "1.3", "2.1", "3.1", "4.1");

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Arbitrary bytes as a job: a rejection names the invalid member, and an accepted job can be written, read again and
- * planned. See {@code engine/docs/invariants.md}, Untrusted input.
+ * planned. See {@code engine/docs/internals/invariants.md}, Untrusted input.
  *
  * <p>To fuzz: {@code JAZZER_FUZZ=1 mvn -pl harness -am test -Dtest=JobDocumentFuzzTest
  * -Dsurefire.failIfNoSpecifiedTests=false}.

@@ -88,7 +88,7 @@ final class JobFileTest {
 
     @Test
     void documentedExampleIsTheSameInBothForms() throws Exception {
-        String page = Files.readString(Path.of("..", "engine", "docs", "job-file.md"));
+        String page = Files.readString(Path.of("../engine/docs/reference/job-file.md"));
         assertEquals(
                 assertInstanceOf(JobFileReading.Accepted.class, read(block(page, "json")))
                         .job(),

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A condition on a node ({@code engine/docs/constraints.md#operators}). Each side is either one target or a literal; a
+ * A condition on a node ({@code engine/docs/jobs/constraints.md#operators}). Each side is either one target or a literal; a
  * target inside a longer text is not interpolated. Any other {@code ${…}} resolves on no node. The targets are:
  *
  * <ul>
@@ -41,7 +41,7 @@ public record Constraint(String left, String operand, String right) {
         return Operator.of(operand);
     }
 
-    /** The operators ({@code engine/docs/constraints.md#operators}). */
+    /** The operators ({@code engine/docs/jobs/constraints.md#operators}). */
     public enum Operator {
         /** Both sides resolve and are equal. */
         EQUAL("="),

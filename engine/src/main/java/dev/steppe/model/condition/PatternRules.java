@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits on patterns, checked before a pattern is compiled ({@code engine/docs/constraints.md#patterns}). Patterns are
+ * Limits on patterns, checked before a pattern is compiled ({@code engine/docs/jobs/constraints.md#patterns}). Patterns are
  * RE2, so matching takes linear time; the compiler expands repetitions, so the expanded length is limited too.
  */
 public final class PatternRules {

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * A preference for distributing a group's allocations over the values of an attribute
- * ({@code engine/docs/scoring.md#spread}).
+ * ({@code engine/docs/reference/scoring.md#spread}).
  *
  * @param attribute a target such as {@code ${node.datacenter}}
  * @param weight 1..100

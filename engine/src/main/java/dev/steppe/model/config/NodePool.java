@@ -4,7 +4,7 @@ import dev.steppe.base.Required;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named set of nodes ({@code engine/docs/nodes.md#node-pools}). The pools {@code default} and {@code all} always
+ * A named set of nodes ({@code engine/docs/operate/nodes.md#node-pools}). The pools {@code default} and {@code all} always
  * exist.
  *
  * @param algorithm overrides the region's; null = the region's

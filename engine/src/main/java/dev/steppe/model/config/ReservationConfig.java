@@ -3,7 +3,7 @@ package dev.steppe.model.config;
 import java.time.Duration;
 
 /**
- * When a waiting job holds the nodes that it needs ({@code engine/docs/queue.md#reservations}). A setting of the region
+ * When a waiting job holds the nodes that it needs ({@code engine/docs/jobs/queue.md#reservations}). A setting of the region
  * and of a node pool.
  *
  * @param afterMs a job that has waited for this long holds nodes against all jobs behind it; {@link #NEVER} = none does

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Rules for constraints, affinities and spreads ({@code engine/docs/constraints.md}, {@code engine/docs/scoring.md}).
+ * Rules for constraints, affinities and spreads ({@code engine/docs/jobs/constraints.md}, {@code engine/docs/reference/scoring.md}).
  */
 final class ConditionRules {
     private static final int WEIGHT_MAX = 100;

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Rules for groups and their tasks ({@code engine/docs/jobs.md#limits}). */
+/** Rules for groups and their tasks ({@code engine/docs/jobs/jobs.md#limits}). */
 final class GroupRules {
     private static final int CPU_MIN_MHZ = 1;
     private static final int MEMORY_MIN_MB = 10;

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Creates a region's copy of a submitted job; see {@code engine/docs/rollouts.md}, A copy for each region. */
+/** Creates a region's copy of a submitted job; see {@code engine/docs/jobs/rollouts.md}, A copy for each region. */
 public final class Interpolation {
     private Interpolation() {}
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Validation of jobs ({@code engine/docs/jobs.md#limits}, {@code engine/docs/job-file.md#regions}). Used when a job is
+ * Validation of jobs ({@code engine/docs/jobs/jobs.md#limits}, {@code engine/docs/reference/job-file.md#regions}). Used when a job is
  * submitted and again by apply: the result depends on the job alone and is in document order. A rule added here would
  * change how old entries are applied: new rules belong to {@code SubmissionRules}, which only new submissions meet.
  */

@@ -2,7 +2,7 @@ package dev.steppe.model.job;
 
 import java.util.Locale;
 
-/** How long a job's allocations run, and on which nodes ({@code engine/docs/jobs.md#job-types}). */
+/** How long a job's allocations run, and on which nodes ({@code engine/docs/jobs/jobs.md#job-types}). */
 public enum JobType {
     /** Runs until it is stopped; terminated allocations are replaced. */
     SERVICE,

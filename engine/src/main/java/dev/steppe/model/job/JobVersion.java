@@ -1,7 +1,7 @@
 package dev.steppe.model.job;
 
 /**
- * The stored row of one version of a job ({@code engine/docs/jobs.md#versions}).
+ * The stored row of one version of a job ({@code engine/docs/jobs/jobs.md#versions}).
  *
  * @param spec the submitted specification; in a multi-region job the region's interpolated copy
  * @param version 0 and up; strictly increasing within one incarnation

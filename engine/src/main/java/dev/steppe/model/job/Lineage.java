@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The relation of a job to its parent or children ({@code engine/docs/jobs.md#periodic-and-parameterized-jobs}).
+ * The relation of a job to its parent or children ({@code engine/docs/jobs/jobs.md#periodic-and-parameterized-jobs}).
  *
  * @param periodic schedule of its children; null unless the job is periodic
  * @param parameterized rules for dispatching its children; null unless the job is parameterized

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ordered regions of a job and how a new version is rolled out over them ({@code engine/docs/job-file.md#regions}).
+ * The ordered regions of a job and how a new version is rolled out over them ({@code engine/docs/reference/job-file.md#regions}).
  *
  * @param strategy how a new version moves over the regions
  * @param regions at least one, in rollout order, names unique

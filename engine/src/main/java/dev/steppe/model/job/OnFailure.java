@@ -1,6 +1,6 @@
 package dev.steppe.model.job;
 
-/** Which other regions fail if one fails ({@code engine/docs/rollouts.md#failure-policies}). */
+/** Which other regions fail if one fails ({@code engine/docs/jobs/rollouts.md#failure-policies}). */
 public enum OnFailure {
     /** The regions after it in the list. */
     DEFAULT(""),

@@ -7,7 +7,7 @@ import dev.steppe.model.job.policy.Scaling;
 import dev.steppe.model.job.policy.Update;
 
 /**
- * Rules for the policies of a group ({@code engine/docs/jobs.md#job-types}). Policies that do not apply to the job's
+ * Rules for the policies of a group ({@code engine/docs/jobs/jobs.md#job-types}). Policies that do not apply to the job's
  * type are ignored, here and by planners.
  */
 final class PolicyRules {

@@ -3,7 +3,7 @@ package dev.steppe.model.job;
 import dev.steppe.base.Required;
 
 /**
- * How a new version moves over the regions of a job ({@code engine/docs/rollouts.md#strategy}). Equal in all regions
+ * How a new version moves over the regions of a job ({@code engine/docs/jobs/rollouts.md#strategy}). Equal in all regions
  * and on all servers.
  *
  * @param maxParallel how many regions may roll out at once; 0 = all

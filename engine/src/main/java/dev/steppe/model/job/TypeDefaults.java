@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Fills in the policies that a group leaves out with the defaults of its job's type
- * ({@code engine/docs/jobs.md#job-types}), whether the type or the groups are set first. Explicit policies stay, even
+ * ({@code engine/docs/jobs/jobs.md#job-types}), whether the type or the groups are set first. Explicit policies stay, even
  * if they equal a default; so the defaults here are distinct objects, recognized by identity. Policies that were stored
  * and read again count as explicit.
  */

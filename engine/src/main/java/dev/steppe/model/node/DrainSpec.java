@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * How a node is to be drained ({@code engine/docs/nodes.md#draining}).
+ * How a node is to be drained ({@code engine/docs/operate/nodes.md#draining}).
  *
  * @param deadlineMs after this time whatever is left leaves at once; {@link #NO_DEADLINE} or {@link #AT_ONCE}
  * @param ignoresSystemJobs whether allocations of system and sysbatch jobs stay

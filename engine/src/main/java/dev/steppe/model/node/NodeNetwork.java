@@ -5,7 +5,7 @@ import dev.steppe.model.node.Equipment.PortRange;
 import java.util.List;
 
 /**
- * A network of a node ({@code engine/docs/feasibility.md#networks}).
+ * A network of a node ({@code engine/docs/reference/feasibility.md#networks}).
  *
  * @param mode {@code host}, {@code bridge} or {@code cni/…}
  * @param device network interface; may be empty

@@ -1,6 +1,6 @@
 package dev.steppe.model.node;
 
-/** Whether a node is alive ({@code engine/docs/nodes.md#status}). */
+/** Whether a node is alive ({@code engine/docs/operate/nodes.md#status}). */
 public enum NodeStatus {
     /** Registered and sending heartbeats: may receive allocations. */
     READY,

@@ -67,7 +67,7 @@ public record Allocation(
      * @param ordinal 0 and up; below the group's count while the allocation is desired
      */
     public record Slot(JobKey job, String group, int ordinal) {
-        /** The name that operators see ({@code engine/docs/allocations.md#names}). */
+        /** The name that operators see ({@code engine/docs/reference/allocations.md#names}). */
         public String name() {
             return job.id() + "." + group + "[" + ordinal + "]";
         }
@@ -121,7 +121,7 @@ public record Allocation(
         }
     }
 
-    /** The status that the server wants ({@code engine/docs/allocations.md#status}). */
+    /** The status that the server wants ({@code engine/docs/reference/allocations.md#status}). */
     public enum DesiredStatus {
         RUN,
         STOP,
@@ -171,7 +171,7 @@ public record Allocation(
     /**
      * Whether it was stopped or evicted after its client had reported it, and the client has not reported its end.
      * Until then it keeps what no other allocation may use
-     * ({@code engine/docs/capacity.md#allocations-that-are-shutting-down}).
+     * ({@code engine/docs/reference/capacity.md#allocations-that-are-shutting-down}).
      */
     public boolean isShuttingDown() {
         return isServerTerminal() && !status.client().isTerminal() && isReported();

@@ -7,7 +7,7 @@ import java.util.Locale;
 
 /**
  * A request to reconcile the allocations of one job with its specification
- * ({@code engine/docs/evaluations.md#evaluations-and-plans}).
+ * ({@code engine/docs/reference/evaluations.md#evaluations-and-plans}).
  *
  * @param id index of the entry that created it, shifted left by 16, plus its position in the entry
  * @param priority priority of the job
@@ -84,7 +84,7 @@ public record Evaluation(
         return id >>> 16;
     }
 
-    /** Why the evaluation was created ({@code engine/docs/evaluations.md#triggers}). */
+    /** Why the evaluation was created ({@code engine/docs/reference/evaluations.md#triggers}). */
     public enum Trigger {
         JOB_REGISTER,
         JOB_DEREGISTER,

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history of an allocation that later decisions depend on ({@code engine/docs/allocations.md#replacements}). Times
+ * The history of an allocation that later decisions depend on ({@code engine/docs/reference/allocations.md#replacements}). Times
  * are log time in milliseconds; 0 = not known.
  *
  * @param next allocation that replaces it; null if none
@@ -83,7 +83,7 @@ public record History(
     }
 
     /**
-     * Reschedule attempts ({@code engine/docs/rescheduling.md#rescheduling-failed-allocations}).
+     * Reschedule attempts ({@code engine/docs/jobs/rescheduling.md#rescheduling-failed-allocations}).
      *
      * @param attempts oldest first
      * @param last outcome of the last attempt

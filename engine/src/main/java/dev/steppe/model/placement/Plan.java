@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that a planner proposes for one evaluation, and the versions of everything that it read. Takes effect
- * only after apply has verified it at the plan's own log index ({@code engine/docs/evaluations.md#plan-verification}).
+ * only after apply has verified it at the plan's own log index ({@code engine/docs/reference/evaluations.md#plan-verification}).
  *
  * @param evalId the planned evaluation; must be pending and belong to this job
  * @param basis the state of the job that the planner read
@@ -129,7 +129,7 @@ public record Plan(
             boolean rescheduled) {
         /**
          * Largest stored score. Without spreads no score is above 1,000,000; with spreads it depends on their number
-         * ({@code engine/docs/scoring.md#spread}), and {@code verify} enforces this limit.
+         * ({@code engine/docs/reference/scoring.md#spread}), and {@code verify} enforces this limit.
          */
         public static final int SCORE_MAX = 1_000_000_000;
 
@@ -304,7 +304,7 @@ public record Plan(
     /** An evaluation of the job to create for {@code waitUntilMs} (log time). */
     public record FollowUp(Evaluation.Trigger trigger, long waitUntilMs) {}
 
-    /** Why an allocation is stopped ({@code harness/docs/commands.md#stops}). */
+    /** Why an allocation is stopped ({@code engine/docs/reference/commands.md#stops}). */
     public enum StopReason {
         NOT_NEEDED("not needed"),
         LOST("its node is down"),

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The jobs that wait for capacity, and what they need together ({@code engine/docs/queue.md#looking-at-the-queue}).
+ * The jobs that wait for capacity, and what they need together ({@code engine/docs/jobs/queue.md#looking-at-the-queue}).
  *
  * @param index last log entry of the view
  * @param jobs by node pool, and then in the order in which they are served

@@ -1,5 +1,5 @@
 /**
- * How much the namespaces of a quota may use together ({@code engine/docs/quotas.md}).
+ * How much the namespaces of a quota may use together ({@code engine/docs/operate/quotas.md}).
  *
  * <p>Not here: the stored rows ({@code keyvalue}) and the running sums ({@code state}).
  */

@@ -42,7 +42,7 @@ public record Deployment(
     public record Version(long jobCreateIndex, long jobVersion) {}
 
     /**
-     * Progress of one group ({@code engine/docs/deployments.md#progress-deadline}).
+     * Progress of one group ({@code engine/docs/jobs/deployments.md#progress-deadline}).
      *
      * @param requireProgressByMs log time at which it fails without progress; 0 = not armed
      * @param desiredTotal allocations to place

@@ -3,7 +3,7 @@ package dev.steppe.model.rollout;
 import java.util.Optional;
 
 /**
- * Transitions of deployments: which verb leads from which state to which ({@code engine/docs/rollouts.md#status}). A
+ * Transitions of deployments: which verb leads from which state to which ({@code engine/docs/jobs/rollouts.md#status}). A
  * deployment only moves forward towards SUCCESSFUL, or to FAILED or CANCELLED, and terminal states are final.
  */
 public final class RolloutLattice {

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The part of one region's deployment in a multi-region rollout. Has its own copy of the region list and the strategy,
  * so that later changes of the job do not affect a running rollout
- * ({@code engine/docs/rollouts.md#a-copy-for-each-region}).
+ * ({@code engine/docs/jobs/rollouts.md#a-copy-for-each-region}).
  *
  * @param rolloutId identity of the submission
  * @param region region of this deployment

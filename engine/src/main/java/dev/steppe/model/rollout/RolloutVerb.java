@@ -2,7 +2,7 @@ package dev.steppe.model.rollout;
 
 /**
  * Operations that a region or an operator can request on a region's deployment of a rollout
- * ({@code engine/docs/rollouts.md#requests-between-regions}).
+ * ({@code engine/docs/jobs/rollouts.md#requests-between-regions}).
  */
 public enum RolloutVerb {
     /** PENDING to RUNNING: the staged specification becomes the current version. */

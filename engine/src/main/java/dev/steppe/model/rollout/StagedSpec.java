@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A job version that is registered in this region but not active until its rollout starts here
- * ({@code engine/docs/rollouts.md#a-copy-for-each-region}).
+ * ({@code engine/docs/jobs/rollouts.md#a-copy-for-each-region}).
  *
  * @param spec the region's interpolated copy
  * @param version job version that it gets when it starts

@@ -1,8 +1,8 @@
 package dev.steppe.model.rollout;
 
 /**
- * Why a deployment is in its state ({@code engine/docs/deployments.md#failure-and-rollback},
- * {@code engine/docs/rollouts.md#status}).
+ * Why a deployment is in its state ({@code engine/docs/jobs/deployments.md#failure-and-rollback},
+ * {@code engine/docs/jobs/rollouts.md#status}).
  */
 public enum StatusReason {
     NONE(""),

@@ -1,6 +1,6 @@
 package dev.steppe.model.rollout;
 
-/** A region's answer to a rollout request ({@code engine/docs/rollouts.md#requests-between-regions}). */
+/** A region's answer to a rollout request ({@code engine/docs/jobs/rollouts.md#requests-between-regions}). */
 public enum VerbOutcome {
     /** Committed in that region. */
     APPLIED,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A volume that is registered in the region ({@code engine/docs/feasibility.md#host-volumes}).
+ * A volume that is registered in the region ({@code engine/docs/reference/feasibility.md#host-volumes}).
  *
  * @param id unique in its namespace and kind
  * @param name source that groups request; CSI volumes are requested by id

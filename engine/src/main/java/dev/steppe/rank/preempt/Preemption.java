@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The rules by which allocations of a node may be preempted for a more important one; see
- * {@code engine/docs/preemption.md}. Immutable; as thread-safe as its {@link Neighbours}.
+ * {@code engine/docs/reference/preemption.md}. Immutable; as thread-safe as its {@link Neighbours}.
  *
  * <p>Victims belong to other jobs, and their priority is lower by at least {@link #PRIORITY_GAP}. Whatever the node
  * lacks, the loss is minimised by {@link NodePreemption}.

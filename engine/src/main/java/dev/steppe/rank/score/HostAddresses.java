@@ -6,7 +6,7 @@ import dev.steppe.model.node.NodeNetwork;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The addresses of a node on which a port may be assigned; see {@code engine/docs/capacity.md}, Ports. Stateless. */
+/** The addresses of a node on which a port may be assigned; see {@code engine/docs/reference/capacity.md}, Ports. Stateless. */
 public final class HostAddresses {
     private HostAddresses() {}
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the constraints and targets of jobs once, to evaluate them on many nodes; see
- * {@code engine/docs/constraints.md}, Operators.
+ * {@code engine/docs/jobs/constraints.md}, Operators.
  */
 public interface NodeReader {
     /** Whether the constraint holds on a node. */

@@ -49,7 +49,7 @@ final class NodeValueCache {
     }
 
     /**
-     * Whether all nodes of one class have the same value for {@code target}; see {@code engine/docs/nodes.md}, Computed
+     * Whether all nodes of one class have the same value for {@code target}; see {@code engine/docs/operate/nodes.md}, Computed
      * class.
      */
     static boolean isShared(String target) {

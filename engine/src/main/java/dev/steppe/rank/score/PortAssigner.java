@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns host ports of one node to one allocation; see {@code engine/docs/capacity.md}, Ports. A static port gets the
+ * Assigns host ports of one node to one allocation; see {@code engine/docs/reference/capacity.md}, Ports. A static port gets the
  * first address of its alias where it is free; a dynamic port gets the first free number from a start given by the
  * seed, wrapping around the inclusive range, so that a single free port is found.
  */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The term {@code allocation-spread}: spreads of a job and one of its groups, with the number of the group's
- * allocations for each attribute value; see {@code engine/docs/scoring.md}, Spread. Canaries and the serving
+ * allocations for each attribute value; see {@code engine/docs/reference/scoring.md}, Spread. Canaries and the serving
  * allocations beside them are counted separately; the caller leaves out the others. Owned by one planner, for one
  * attempt; every placement and stop must be reported to it.
  */

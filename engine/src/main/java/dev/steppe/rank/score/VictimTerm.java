@@ -3,7 +3,7 @@ package dev.steppe.rank.score;
 import java.util.List;
 
 /**
- * The term {@code preemption}: higher for less important victims; see {@code engine/docs/scoring.md}, Terms. Stateless,
+ * The term {@code preemption}: higher for less important victims; see {@code engine/docs/reference/scoring.md}, Terms. Stateless,
  * any thread.
  */
 public final class VictimTerm {

@@ -34,7 +34,7 @@ public record JobSlot(
         OrdinalRun evaluations,
         OrdinalRun deployments,
         long lastLaunchMs) {
-    /** Number of untagged versions that are always kept ({@code engine/docs/jobs.md#versions}). */
+    /** Number of untagged versions that are always kept ({@code engine/docs/jobs/jobs.md#versions}). */
     static final int VERSIONS_KEPT = 6;
 
     /** Takes an ordered copy. */
@@ -81,7 +81,7 @@ public record JobSlot(
 
     /**
      * The versions of the current incarnation that are kept even if no allocation runs them
-     * ({@code engine/docs/jobs.md#versions}): tagged versions and the newest untagged ones; if none of those is stable,
+     * ({@code engine/docs/jobs/jobs.md#versions}): tagged versions and the newest untagged ones; if none of those is stable,
      * the newest stable version replaces the last of them.
      */
     public List<JobVersion> history() {

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The computed class of a node ({@code engine/docs/nodes.md#computed-class}): nodes with equal datacenter, node class,
+ * The computed class of a node ({@code engine/docs/operate/nodes.md#computed-class}): nodes with equal datacenter, node class,
  * pool, attributes, meta (without {@code unique.} keys) and device models have the same class. Classes are numbered in
  * order of appearance; a class without nodes keeps its number.
  *

@@ -18,7 +18,7 @@ import dev.steppe.model.rollout.StagedSpec;
 
 /**
  * Computes 64-bit hashes of rows from their members, equal in every process
- * ({@code engine/docs/invariants.md#determinism}): no identity hashes, no hash order. {@code codec} lists the members
+ * ({@code engine/docs/internals/invariants.md#determinism}): no identity hashes, no hash order. {@code codec} lists the members
  * and their order; the specification of a job enters by its own hash.
  */
 public final class RowHash implements ValueWriter {

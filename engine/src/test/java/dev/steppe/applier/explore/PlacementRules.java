@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The invariants of placement (see {@code engine/docs/invariants.md}), checked on committed state and recomputed from
+ * The invariants of placement (see {@code engine/docs/internals/invariants.md}), checked on committed state and recomputed from
  * its rows: K1 to K7, K9, K11 to K13 and L1. K8 does not apply, as jobs have one group and no constraints; L2 and the
  * leases of K6 are checked in {@link Steps}.
  */

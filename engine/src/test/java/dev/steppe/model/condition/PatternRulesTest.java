@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Patterns whose compiled form would exhaust the memory ({@code engine/docs/constraints.md#patterns}). */
+/** Patterns whose compiled form would exhaust the memory ({@code engine/docs/jobs/constraints.md#patterns}). */
 final class PatternRulesTest {
     @ParameterizedTest
     @ValueSource(

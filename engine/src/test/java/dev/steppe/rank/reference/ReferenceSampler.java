@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The sampling search of {@code engine/docs/scoring.md}, Search: visits ready nodes in an order derived from the
+ * The sampling search of {@code engine/docs/reference/scoring.md}, Search: visits ready nodes in an order derived from the
  * evaluation until enough of them fit; the best of those wins, the first among equals. A baseline for tests: the search
  * of {@code rank} must find a node that is at least as good.
  *
@@ -62,7 +62,7 @@ public final class ReferenceSampler {
     }
 
     /**
-     * The number of candidates for one allocation; see {@code engine/docs/scoring.md}, Search.
+     * The number of candidates for one allocation; see {@code engine/docs/reference/scoring.md}, Search.
      *
      * @param isChoosy whether the group has affinities or spreads
      * @param count of the group

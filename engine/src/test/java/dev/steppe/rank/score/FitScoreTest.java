@@ -9,7 +9,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 /**
- * Expects the numbers of {@code engine/docs/scoring.md}, Algorithms, and of {@code engine/docs/invariants.md}, Test
+ * Expects the numbers of {@code engine/docs/reference/scoring.md}, Algorithms, and of {@code engine/docs/internals/invariants.md}, Test
  * cases.
  */
 final class FitScoreTest {

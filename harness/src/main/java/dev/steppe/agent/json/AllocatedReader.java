@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the resources that an allocation holds on its node, where the document lists them; see
- * {@code harness/docs/world-file.md}, Allocations.
+ * {@code engine/docs/measure/world-file.md}, Allocations.
  */
 final class AllocatedReader {
     private final ObjectReader allocated;
@@ -36,7 +36,7 @@ final class AllocatedReader {
     }
 
     /**
-     * The maximum over the phases of the tasks, plus the CPU of reserved cores; see {@code engine/docs/capacity.md},
+     * The maximum over the phases of the tasks, plus the CPU of reserved cores; see {@code engine/docs/reference/capacity.md},
      * Resources of a group.
      */
     Resources resources() {

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads deployments; see {@code harness/docs/world-file.md}, Deployments. */
+/** Reads deployments; see {@code engine/docs/measure/world-file.md}, Deployments. */
 final class DeploymentReader {
     private static final String REGION = "global";
 

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Reads task groups and tasks and fills in defaults; see {@code engine/docs/job-file.md}, The job file. */
+/** Reads task groups and tasks and fills in defaults; see {@code engine/docs/reference/job-file.md}, The job file. */
 final class GroupReader {
     private static final int CPU_DEFAULT_MHZ = 100;
     private static final int MEMORY_DEFAULT_MB = 300;

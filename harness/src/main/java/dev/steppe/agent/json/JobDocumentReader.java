@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a job in Nomad's JSON format, with or without the outer {@code {"Job": …}}; see
- * {@code engine/docs/job-file.md}, The job file. Fills in the defaults of the job's type. Update, migrate and
+ * {@code engine/docs/reference/job-file.md}, The job file. Fills in the defaults of the job's type. Update, migrate and
  * reschedule blocks of the job apply to its groups, which may override them. Members that Steppe does not interpret are
  * kept with their job, group or task. Members that a server adds to a job (status, indexes, versions) are dropped, so
  * that a job returned by a server can be submitted again. So are the tokens of whoever submits it: they are secrets,

@@ -9,7 +9,7 @@ import dev.steppe.model.node.NodeStatus;
 import java.util.SortedMap;
 
 /**
- * Reads a node in Nomad's JSON format; see {@code harness/docs/world-file.md}, Nodes. By default a node is ready and
+ * Reads a node in Nomad's JSON format; see {@code engine/docs/measure/world-file.md}, Nodes. By default a node is ready and
  * eligible, is in datacenter {@code dc1} and node pool {@code default}, and reserves nothing.
  */
 final class NodeReader {

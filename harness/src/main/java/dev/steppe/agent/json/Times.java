@@ -9,7 +9,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * Parses and formats times; see {@code engine/docs/job-file.md}, Notation. Values are in milliseconds, as in the
+ * Parses and formats times; see {@code engine/docs/reference/job-file.md}, Notation. Values are in milliseconds, as in the
  * engine.
  */
 public final class Times {

@@ -21,7 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Reads a world file; see {@code harness/docs/world-file.md}, Document. Unknown members are ignored. Jobs are not
+ * Reads a world file; see {@code engine/docs/measure/world-file.md}, Document. Unknown members are ignored. Jobs are not
  * validated as submissions, since a world may contain jobs that an older server accepted;
  * {@link World#submissionRefusal} validates the job of the evaluation.
  */

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the rules of rollouts ({@code engine/docs/rollouts.md#invariants}) over all regions after each entry. What
+ * Checks the rules of rollouts ({@code engine/docs/jobs/rollouts.md#invariants}) over all regions after each entry. What
  * concerns the entry alone is checked by {@link EntryChecker}, what holds once faults have ended by {@link RestPhase}.
  *
  * <p>No check of its own has the rule that no decision compares clocks of two regions: the clocks here are hours apart

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Checks the rules of clients ({@code harness/docs/client-simulation.md}) in one region, by comparing what the fake
+ * Checks the rules of clients ({@code engine/docs/internals/client-simulation.md}) in one region, by comparing what the fake
  * driver is told with the state of the servers. It reads nothing of the client itself.
  */
 final class TaskChecker {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the members compare their states: each reports the hash of its state at every mark to its leader, the leader
- * informs any member that differs from the majority, and that member halts; see {@code harness/docs/checks.md#state}.
+ * informs any member that differs from the majority, and that member halts; see {@code engine/docs/internals/checks.md#state}.
  * The messages bypass the core: they decide nothing in Raft, and the next mark makes up for a lost one. Members whose
  * releases compute hashes differently are compared once all use the same way.
  *

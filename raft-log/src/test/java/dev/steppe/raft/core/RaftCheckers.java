@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks after every step the invariants R1 to R8 and R10 to R14 of {@code harness/docs/checks.md#replicated-log}, and
+ * Checks after every step the invariants R1 to R8 and R10 to R14 of {@code engine/docs/internals/checks.md#replicated-log}, and
  * that each read returns at least the index that was committed when it was requested.
  */
 final class RaftCheckers {

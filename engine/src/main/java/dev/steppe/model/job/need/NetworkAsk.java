@@ -4,7 +4,7 @@ import dev.steppe.base.Required;
 import java.util.List;
 
 /**
- * Network requirements of a group ({@code engine/docs/feasibility.md#networks}).
+ * Network requirements of a group ({@code engine/docs/reference/feasibility.md#networks}).
  *
  * @param mode {@code host}, {@code bridge}, {@code none}, {@code cni/…}; empty = host
  * @param ports static ports in the order of the job file, then dynamic ones

@@ -3,7 +3,7 @@ package dev.steppe.model.job.need;
 import dev.steppe.base.Required;
 
 /**
- * A request of a group for a volume ({@code engine/docs/feasibility.md#host-volumes}).
+ * A request of a group for a volume ({@code engine/docs/reference/feasibility.md#host-volumes}).
  *
  * @param name unique in the group
  * @param source name of the host volume, or id of the CSI volume

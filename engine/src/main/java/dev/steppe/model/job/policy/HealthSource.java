@@ -2,7 +2,7 @@ package dev.steppe.model.job.policy;
 
 import java.util.Locale;
 
-/** What determines the health of an allocation ({@code engine/docs/deployments.md#health}). */
+/** What determines the health of an allocation ({@code engine/docs/jobs/deployments.md#health}). */
 public enum HealthSource {
     /** The client reports it healthy once all tasks run and their checks pass. */
     CHECKS,

@@ -4,7 +4,7 @@ import dev.steppe.base.Required;
 import java.util.Locale;
 
 /**
- * When a failed allocation is rescheduled ({@code engine/docs/rescheduling.md#policies}).
+ * When a failed allocation is rescheduled ({@code engine/docs/jobs/rescheduling.md#policies}).
  *
  * @param attempts how many times within {@code intervalMs}; 0 and not unlimited = never
  * @param delayMs delay before the first attempt, 5 s and up

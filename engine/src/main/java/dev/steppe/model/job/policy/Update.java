@@ -3,7 +3,7 @@ package dev.steppe.model.job.policy;
 import dev.steppe.base.Required;
 
 /**
- * How a group is updated to a new version ({@code engine/docs/deployments.md}).
+ * How a group is updated to a new version ({@code engine/docs/jobs/deployments.md}).
  *
  * @param maxParallel how many allocations may be updated at once; 0 = no deployment
  * @param minHealthyTimeMs how long an allocation must run before its client reports it healthy

@@ -29,9 +29,9 @@ import java.util.regex.Pattern;
 import jdk.jfr.Name;
 import org.junit.jupiter.api.Test;
 
-/** {@code MONITORING.md} names every event with its fields and every gauge, and no others. */
+/** {@code engine/docs/operate/monitoring.md} names every event with its fields and every gauge, and no others. */
 class MonitoringTextTest {
-    private static final Path TEXT = Path.of("MONITORING.md");
+    private static final Path TEXT = Path.of("../engine/docs/operate/monitoring.md");
     private static final Pattern EVENT = Pattern.compile("\\| `([A-Z]\\w+)` \\|[^|]+\\|([^|]*)\\|");
     private static final Pattern WORD = Pattern.compile("`(\\w+)`");
 
