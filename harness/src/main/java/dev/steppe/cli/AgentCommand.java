@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         description =
                 "Runs a server, a client that runs tasks, or both, with the HTTP API that the nomad command uses.",
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class AgentCommand implements Callable<Integer> {
     private static final int PORT_MAX = 65_535;
     private static final int NAME_MAX_CHARS = 64;

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "Restore the backup as this member's directory, or create a new group from it (log recover)."
         },
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class BackupCommand implements Callable<Integer> {
     @Option(names = "--to", required = true, paramLabel = "BACKUP", description = "A new or empty directory.")
     private Path target = Path.of("");

@@ -110,14 +110,14 @@ abstract class ChangeCommand extends RemoteCommand {
                     }
                 });
         boolean isDone = List.of("accepted", "complete", "blocked").contains(status);
-        return !isPlaced ? UNPLACED_EXIT_CODE : isDone ? 0 : SteppeMain.ERROR_EXIT_CODE;
+        return !isPlaced ? UNPLACED_EXIT_CODE : isDone ? 0 : Console.ERROR_EXIT_CODE;
     }
 
     private static int exitCode(Outcome outcome) {
         return switch (outcome) {
             case SUCCESSFUL -> 0;
             case UNPLACED -> UNPLACED_EXIT_CODE;
-            case FAILED, HELD -> SteppeMain.ERROR_EXIT_CODE;
+            case FAILED, HELD -> Console.ERROR_EXIT_CODE;
         };
     }
 }

@@ -6,7 +6,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A word such as {@code job} that needs another one behind it. */
-@Command(mixinStandardHelpOptions = true, exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+@Command(mixinStandardHelpOptions = true, exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 abstract class CommandGroup implements Runnable {
     @Spec
     private CommandSpec spec;

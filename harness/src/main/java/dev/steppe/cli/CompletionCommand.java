@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
             "Load it with: source <(steppe completion bash)"
         },
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class CompletionCommand implements Runnable {
     /** Shells that can load the script. */
     enum Shell {

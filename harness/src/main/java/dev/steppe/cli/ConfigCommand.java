@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         description = "Shows and validates the configuration of an agent.",
         mixinStandardHelpOptions = true,
         subcommands = {ConfigCommand.Explain.class, ConfigCommand.Validate.class},
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class ConfigCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -37,7 +37,7 @@ final class ConfigCommand implements Runnable {
             name = "explain",
             description = "Prints each setting with its value and where that comes from.",
             mixinStandardHelpOptions = true,
-            exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+            exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     static final class Explain implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -65,7 +65,7 @@ final class ConfigCommand implements Runnable {
             name = "validate",
             description = "Reads a configuration as an agent would, and prints its problems and warnings.",
             mixinStandardHelpOptions = true,
-            exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+            exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     static final class Validate implements Callable<Integer> {
         @Spec
         private CommandSpec spec;

@@ -4,18 +4,9 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.storage.file.Medium;
 import dev.steppe.runtime.HaltSwitch;
 import java.io.IOException;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -28,18 +19,6 @@ import picocli.CommandLine.ParameterException;
 final class DataDirectory implements AutoCloseable {
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final Path DISK = Path.of("/var/tmp");
-    /** Attempts to delete a tree in which servers still create files. */
-    private static final int REMOVALS_MAX = 100;
-
-    /** Temporary directories in use, deleted if the process ends before their commands. */
-    private static final Set<Path> LEFT_AT_EXIT = ConcurrentHashMap.newKeySet();
-
-    static {
-        Runtime.getRuntime().addShutdownHook(new Thread(DataDirectory::removeLeft, "steppe-remover"));
-    }
-
-    private static volatile boolean isRemoving;
-
     private final Path path;
     private final boolean temporary;
 
@@ -47,7 +26,7 @@ final class DataDirectory implements AutoCloseable {
         this.path = path;
         this.temporary = temporary;
         if (temporary) {
-            LEFT_AT_EXIT.add(path);
+            TemporaryDirectories.add(path);
         }
     }
 
@@ -114,8 +93,7 @@ final class DataDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (temporary) {
-            remove(path);
-            LEFT_AT_EXIT.remove(path);
+            TemporaryDirectories.delete(path);
         }
     }
 
@@ -125,63 +103,9 @@ final class DataDirectory implements AutoCloseable {
      */
     static HaltSwitch haltSwitch() {
         return (exitCode, sentence, cause) -> {
-            if (!isRemoving) {
+            if (!TemporaryDirectories.isRemoving()) {
                 HaltSwitch.process().halt(exitCode, sentence, cause);
             }
         };
-    }
-
-    private static void removeLeft() {
-        isRemoving = true;
-        for (Path left : LEFT_AT_EXIT) {
-            try {
-                remove(left);
-            } catch (IOException fault) {
-                System.err.println("cannot remove " + left + " (" + fault + "): remove it yourself");
-            }
-        }
-    }
-
-    private static void remove(Path tree) throws IOException {
-        for (int i = 1; true; i++) {
-            try {
-                removeOnce(tree);
-                return;
-            } catch (DirectoryNotEmptyException grown) {
-                if (i == REMOVALS_MAX) {
-                    throw grown;
-                }
-            }
-        }
-    }
-
-    /** Deletes files before directories, since a running server creates files as long as there are directories. */
-    private static void removeOnce(Path tree) throws IOException {
-        List<Path> directories = new ArrayList<>();
-        Files.walkFileTree(tree, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                directories.add(directory);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.deleteIfExists(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException fault) throws IOException {
-                if (fault instanceof NoSuchFileException) {
-                    return FileVisitResult.CONTINUE; // A running server deleted the file first.
-                }
-                throw fault;
-            }
-        });
-        Collections.reverse(directories);
-        for (Path one : directories) {
-            Files.deleteIfExists(one);
-        }
     }
 }

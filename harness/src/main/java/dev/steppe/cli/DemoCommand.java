@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         name = "demo",
         description = "Starts a cluster for each region in this process and rolls out a job across them.",
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class DemoCommand implements Callable<Integer> {
     private static final List<String> EXAMPLE_REGIONS = List.of("tokyo", "bangalore", "amsterdam", "sao-paulo");
     private static final String BUILT_IN_JOB = "/examples/multiregion.json";

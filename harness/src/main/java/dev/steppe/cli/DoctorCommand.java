@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
             "Writes to a new directory below --dir, and leaves what is there alone."
         },
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class DoctorCommand implements Callable<Integer> {
     private static final int UNFIT_EXIT_CODE = 5;
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         name = "gate",
         description = "Compares the JMH benchmarks of two builds on this machine: exit code 3 if one became worse.",
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class GateCommand implements Callable<Integer> {
     private static final int REGRESSION_EXIT_CODE = 3;
     private static final int UNCLEAR_EXIT_CODE = 4;
@@ -97,14 +97,18 @@ final class GateCommand implements Callable<Integer> {
         } else if (config.include().isEmpty()) {
             config = config.including(head.include());
         }
-        try (DataDirectory temporary = DataDirectory.at(null, spec.commandLine())) {
-            Path directory = outDirectory == null ? temporary.path() : Files.createDirectories(outDirectory);
+        Path temporary = Files.createTempDirectory("steppe-");
+        TemporaryDirectories.add(temporary);
+        try {
+            Path directory = outDirectory == null ? temporary : Files.createDirectories(outDirectory);
             GateFiles files = new GateFiles(directory);
-            GateReport report = run(new JmhForks(java, base, head, config, temporary.path()), config, files);
+            GateReport report = run(new JmhForks(java, base, head, config, temporary), config, files);
             String document = isDryRun ? GateDocument.ofDryRun(report) : GateDocument.text(report);
             files.write(report, document);
             output.print(() -> document, out -> new GateScreen(out).print(report, isDryRun));
             return exitCode(report);
+        } finally {
+            TemporaryDirectories.delete(temporary);
         }
     }
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         name = "load",
         description = "Measures how fast real servers in this process place many small allocations.",
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class LoadCommand implements Callable<Integer> {
     private static final int INCOMPLETE_EXIT_CODE = 2;
     private static final int WARM_UP_JOBS_MAX = 200;
@@ -226,7 +226,8 @@ final class LoadCommand implements Callable<Integer> {
 
     private LoadReport run(LoadOptions options) throws OperatingFault, IOException {
         ServerWorld world = ServerWorld.real().with(DataDirectory.haltSwitch()).seeded(options.seed());
-        try (LoadProgress progress = output.loadProgress()) {
+        boolean isShown = !Console.isQuiet(spec) && Terminal.isOnStandardError();
+        try (LoadProgress progress = new LoadProgress(spec.commandLine().getErr(), LoadProgress.Style.of(isShown))) {
             LoadSession session = new LoadSession(world, progress::show);
             session.warmUp(options, warmSeconds == null ? 0 : (long) (warmSeconds * 1e9));
             KneeSearch search = arrivals.search();
@@ -238,7 +239,7 @@ final class LoadCommand implements Callable<Integer> {
 
     private static int exitCode(LoadReport.Outcome outcome) {
         if (!outcome.violations().isEmpty()) {
-            return SteppeMain.ERROR_EXIT_CODE;
+            return Console.ERROR_EXIT_CODE;
         }
         return outcome.placed() == outcome.submitted() ? 0 : INCOMPLETE_EXIT_CODE;
     }

@@ -109,7 +109,7 @@ final class LoadFiles {
 
     private void write(Path file, String text) throws IOException {
         try (PrintWriter out = new PrintWriter(
-                new OutputStreamWriter(SteppeMain.outputs(command).toFile(file), StandardCharsets.UTF_8))) {
+                new OutputStreamWriter(Console.outputs(command).toFile(file), StandardCharsets.UTF_8))) {
             out.print(text);
         }
     }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         description = "Inspects, copies or repairs the data directory of a server.",
         mixinStandardHelpOptions = true,
         subcommands = {BackupCommand.class, RecoverCommand.class, SkipCommand.class},
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class LogCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -44,7 +44,7 @@ final class LogCommand implements Runnable {
             name = "inspect",
             description = "Shows the contents of a data directory by segment.",
             mixinStandardHelpOptions = true,
-            exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+            exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     int inspect(
             @Parameters(paramLabel = "DIR", description = "The data directory.") Path directory,
             @Mixin OutputOptions output)
@@ -56,7 +56,7 @@ final class LogCommand implements Runnable {
             name = "verify",
             description = "Checks whether a server could start with a data directory.",
             mixinStandardHelpOptions = true,
-            exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+            exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     int verify(
             @Parameters(paramLabel = "DIR", description = "The data directory.") Path directory,
             @Mixin OutputOptions output)
@@ -70,7 +70,7 @@ final class LogCommand implements Runnable {
             inspection = withSmallFiles(LogInspection.of(directory, newestSnapshot(directory, output)), directory);
         }
         output.print(() -> LogDocument.text(inspection), out -> print(out, inspection, showsSegments));
-        return inspection.verdict() == Verdict.DAMAGED ? SteppeMain.ERROR_EXIT_CODE : 0;
+        return inspection.verdict() == Verdict.DAMAGED ? Console.ERROR_EXIT_CODE : 0;
     }
 
     /** Adds the files that a start reads besides log and snapshot; throws the fault of a start for damaged skips. */

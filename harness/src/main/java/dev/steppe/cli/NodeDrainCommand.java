@@ -113,7 +113,7 @@ final class NodeDrainCommand extends RemoteCommand {
                             case "draining" -> "draining";
                             default -> "drain " + status;
                         }));
-        return status.equals("canceled") ? SteppeMain.ERROR_EXIT_CODE : 0;
+        return status.equals("canceled") ? Console.ERROR_EXIT_CODE : 0;
     }
 
     private ObjectNode request(String nodeId) {

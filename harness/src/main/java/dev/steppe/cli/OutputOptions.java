@@ -39,12 +39,12 @@ final class OutputOptions {
 
     /** Standard output for bytes that are passed on as they are. */
     OutputStream bytes() {
-        return SteppeMain.outputs(command).bytes(command.commandLine().getOut());
+        return Console.outputs(command).bytes(command.commandLine().getOut());
     }
 
     /** Standard error for bytes that are passed on as they are. */
     OutputStream errorBytes() {
-        return SteppeMain.outputs(command).bytes(command.commandLine().getErr());
+        return Console.outputs(command).bytes(command.commandLine().getErr());
     }
 
     /** Prints a line to standard error. */
@@ -56,15 +56,9 @@ final class OutputOptions {
 
     /** Prints a line to standard error, unless {@code --quiet} was given. */
     void inform(String line) {
-        if (!SteppeMain.isQuiet(command)) {
+        if (!Console.isQuiet(command)) {
             warn(line);
         }
-    }
-
-    /** Shows the progress of a load run, if standard error is a terminal and {@code --quiet} was not given. */
-    LoadProgress loadProgress() {
-        boolean isShown = !SteppeMain.isQuiet(command) && Terminal.isOnStandardError();
-        return new LoadProgress(command.commandLine().getErr(), LoadProgress.Style.of(isShown));
     }
 
     /** Prints a line about progress, which only somebody at a terminal wants to see. */

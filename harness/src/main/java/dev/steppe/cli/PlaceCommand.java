@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         name = "place",
         description = "Shows what one evaluation would do in the world that a file describes; commits nothing.",
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class PlaceCommand implements Callable<Integer> {
     private static final int INCOMPLETE_EXIT_CODE = 2;
 

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
             "Stop all servers of the old group first. They can join the new one with an empty directory only."
         },
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class RecoverCommand implements Callable<Integer> {
     private static final Pattern ADDRESS = Pattern.compile("(\\[[^\\[\\]]+]|[^:\\[\\]]+)(?::([0-9]{1,5}))?");
 

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         name = "rehearse",
         description = "Simulates the rollout of a job over its regions, under failures that you name.",
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class RehearseCommand implements Callable<Integer> {
     private static final List<DeploymentStatus> STATES = List.of(
             DeploymentStatus.PENDING, DeploymentStatus.RUNNING, DeploymentStatus.BLOCKED, DeploymentStatus.UNBLOCKING);

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
  * A command that asks a running agent, with the options that all of them have: which agent, region and namespace, and
  * how the answer is printed. Like those of Nomad's command, their options may begin with a single dash.
  */
-@Command(mixinStandardHelpOptions = true, exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+@Command(mixinStandardHelpOptions = true, exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 abstract class RemoteCommand implements Callable<Integer> {
     private static final int SHORT_ID_CHARS = 8;
 

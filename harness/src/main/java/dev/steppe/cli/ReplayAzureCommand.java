@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
             "the seed, with 4 GiB for each CPU. One thread does everything."
         },
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class ReplayAzureCommand implements Callable<Integer> {
     @Mixin
     private OutputOptions output = new OutputOptions();

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true,
         subcommands = {ReplayOpenbCommand.class, ReplayAzureCommand.class, ReplayQueueCommand.class},
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class ReplayCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -37,6 +37,6 @@ final class ReplayCommand implements Runnable {
             return 0;
         }
         output.warn(violations.size() + " violations, the first: " + violations.get(0));
-        return SteppeMain.ERROR_EXIT_CODE;
+        return Console.ERROR_EXIT_CODE;
     }
 }

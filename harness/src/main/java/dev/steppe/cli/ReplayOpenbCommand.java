@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "Speed is measured in the last round, in CPU time."
         },
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class ReplayOpenbCommand implements Callable<Integer> {
     private static final int ROUNDS_MAX = 1_000;
     private static final long WARM_NS = TimeUnit.SECONDS.toNanos(5);

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
             "reservations and with them. Each machine is a batch job whose MaxRunDuration is its lifetime."
         },
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class ReplayQueueCommand implements Callable<Integer> {
     private static final int MINUTE_S = 60;
     private static final int HOUR_S = 3_600;

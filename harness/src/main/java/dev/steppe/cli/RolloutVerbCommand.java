@@ -31,7 +31,7 @@ abstract class RolloutVerbCommand extends RemoteCommand {
                 "/v1/rollout/" + AgentClient.encoded(job) + "/" + verb,
                 JsonNodeFactory.instance.objectNode().put("Region", only));
         print(root -> root.setAll(RolloutTable.members(rollout)), text -> RolloutTable.print(rollout, text));
-        return rollout.path("Problem").asText().isEmpty() ? 0 : SteppeMain.ERROR_EXIT_CODE;
+        return rollout.path("Problem").asText().isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
     }
 
     /** {@code steppe rollout hold} */

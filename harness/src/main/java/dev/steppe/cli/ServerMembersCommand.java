@@ -51,6 +51,6 @@ final class ServerMembersCommand extends RemoteCommand {
                 },
                 text -> text.table(List.of("SERVER", "ADDRESS", "REGION", "STATUS", "LEADS"), rows));
         faults.forEach((region, fault) -> output().warn("region " + region + " has no leader: " + fault));
-        return faults.isEmpty() ? 0 : SteppeMain.ERROR_EXIT_CODE;
+        return faults.isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
     }
 }

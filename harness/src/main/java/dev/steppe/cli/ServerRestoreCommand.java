@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
             "For a region that lost its majority for good. What only other servers had is lost."
         },
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class ServerRestoreCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         name = "sim",
         description = "Runs deterministic simulations of the production code with faults, and checks every event.",
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class SimCommand implements Callable<Integer> {
     /** What can be simulated. */
     enum World {
@@ -103,7 +103,7 @@ final class SimCommand implements Callable<Integer> {
         if (traceFile == null) {
             tree = play(firstSeed, null);
         } else {
-            OutputStream file = SteppeMain.outputs(spec).toFile(traceFile);
+            OutputStream file = Console.outputs(spec).toFile(traceFile);
             try (PrintWriter lines = new PrintWriter(new OutputStreamWriter(file, StandardCharsets.UTF_8))) {
                 tree = play(firstSeed, lines);
             }
@@ -118,7 +118,7 @@ final class SimCommand implements Callable<Integer> {
             }
             output.inform("replay: " + replayLine(failure));
         }
-        return failed.isEmpty() ? 0 : SteppeMain.ERROR_EXIT_CODE;
+        return failed.isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
     }
 
     private Map<?, ?> play(long firstSeed, @Nullable PrintWriter lines) throws IOException {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "them: they compare their states, and a member that differs from the majority stops."
         },
         mixinStandardHelpOptions = true,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class SkipCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

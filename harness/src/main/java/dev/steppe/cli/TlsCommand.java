@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         description = "Makes certificates for agents.",
         mixinStandardHelpOptions = true,
         subcommands = TlsCommand.Create.class,
-        exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 final class TlsCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -41,7 +41,7 @@ final class TlsCommand implements Runnable {
             description = "Makes an authority, certificates for servers, clients and operators, and the key for the"
                     + " variables of servers. What exists stays.",
             mixinStandardHelpOptions = true,
-            exitCodeOnInvalidInput = SteppeMain.USAGE_EXIT_CODE)
+            exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     static final class Create implements Callable<Integer> {
         private static final String CLUSTER = "steppe";
 

@@ -1,6 +1,6 @@
 package dev.steppe.client;
 
-import dev.steppe.agent.api.NodeWriter;
+import dev.steppe.agent.json.NomadVersion;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.artifact.ArtifactFetcher;
 import dev.steppe.client.driver.DriverStatus;
@@ -89,7 +89,7 @@ public final class ClientRuntime implements AutoCloseable {
 
     private static Node withVersion(Node declared) {
         TreeMap<String, String> attributes = new TreeMap<>(declared.attributes());
-        attributes.putIfAbsent(NodeWriter.VERSION_ATTRIBUTE, NodeWriter.API_VERSION);
+        attributes.putIfAbsent(NomadVersion.VERSION_ATTRIBUTE, NomadVersion.API_VERSION);
         return declared.toBuilder().attributes(attributes).build();
     }
 

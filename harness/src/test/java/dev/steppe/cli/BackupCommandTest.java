@@ -103,7 +103,7 @@ final class BackupCommandTest {
     void overwritesNoEarlierBackup() throws IOException {
         assertEquals(0, run("log", "backup", data, "--to", backup), err::toString);
         byte[] before = Files.readAllBytes(Path.of(backup, "vault"));
-        assertEquals(SteppeMain.ERROR_EXIT_CODE, run("log", "backup", data, "--to", backup));
+        assertEquals(Console.ERROR_EXIT_CODE, run("log", "backup", data, "--to", backup));
         assertTrue(err.toString().contains("is not empty: name a new directory for each backup"), err::toString);
         assertEquals(before.length, Files.readAllBytes(Path.of(backup, "vault")).length);
     }

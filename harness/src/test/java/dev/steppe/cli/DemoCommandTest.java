@@ -218,8 +218,7 @@ final class DemoCommandTest {
                 file + ": The variable count has no value; give it with --var count=VALUE or NOMAD_VAR_count,"
                         + " or add a default (line 1, column 1)",
                 refused.err().strip());
-        assertEquals(
-                SteppeMain.USAGE_EXIT_CODE, steppe("demo", "--var", "count=3").exitCode());
+        assertEquals(Console.USAGE_EXIT_CODE, steppe("demo", "--var", "count=3").exitCode());
     }
 
     @ParameterizedTest(name = "{1}")

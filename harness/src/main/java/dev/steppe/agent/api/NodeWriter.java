@@ -2,6 +2,7 @@ package dev.steppe.agent.api;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.json.NomadVersion;
 import dev.steppe.agent.json.Times;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.DeviceGroup;
@@ -22,12 +23,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeWriter {
     /** The attribute of a node that names where its client has this API, {@code HOST:PORT}. */
     public static final String ADDRESS_ATTRIBUTE = Node.ADDRESS_ATTRIBUTE;
-
-    /** The release of Nomad whose API agents serve; programs compare it to find out what they may request. */
-    public static final String API_VERSION = "1.11.3";
-
-    /** The attribute in which a client states its {@link #API_VERSION}. */
-    public static final String VERSION_ATTRIBUTE = "nomad.version";
 
     private static final int MEBIBYTE_BITS = 20;
 
@@ -68,7 +63,7 @@ public final class NodeWriter {
         node.put("NodePool", spec.nodePool());
         node.put("NodeClass", spec.nodeClass());
         node.put("Address", host(spec));
-        node.put("Version", spec.attributes().getOrDefault(VERSION_ATTRIBUTE, ""));
+        node.put("Version", spec.attributes().getOrDefault(NomadVersion.VERSION_ATTRIBUTE, ""));
         status(node, row);
         return node;
     }

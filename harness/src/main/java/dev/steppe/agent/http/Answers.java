@@ -18,15 +18,10 @@ final class Answers {
     static final int OK = 200;
     private static final int ERROR = 500;
     private static final String JSON = "application/json";
-    private static final String TEXT = "text/plain; charset=utf-8";
     private static final ObjectWriter COMPACT = new ObjectMapper().writer();
     private static final ObjectWriter PRETTY = COMPACT.withDefaultPrettyPrinter();
 
     private Answers() {}
-
-    static Answer text(int status, String sentence) {
-        return new Answer(status, TEXT, Map.of(), Content.of(sentence));
-    }
 
     /** A result of a read; {@code hasLeader}: whether the region has one. */
     static Answer found(Found found, Query query, boolean hasLeader) {
@@ -40,7 +35,10 @@ final class Answers {
         }
         return found.isMissing()
                 ? new Answer(
-                        found.status(), TEXT, headers, Content.of(body.json().asText()))
+                        found.status(),
+                        Answer.TEXT,
+                        headers,
+                        Content.of(body.json().asText()))
                 : json(OK, body.json(), query, headers);
     }
 
@@ -82,7 +80,7 @@ final class Answers {
     /** The answer to a request whose handling threw. */
     static Answer refusal(Throwable fault) {
         RequestRefused refused = refused(fault);
-        return text(refused.status(), refused.sentence());
+        return Answer.text(refused.status(), refused.sentence());
     }
 
     /** Why a request was not carried out. What is no refusal is a fault of ours, and is logged. */

@@ -159,7 +159,7 @@ public final class ApiServer implements AutoCloseable {
 
     /** Requests the data of an ended allocation from the agent of its node. Blocks. */
     public ResponseStream snapshot(String region, Predecessor source) throws IOException {
-        return forwarder.download(source.address(), DiskRoutes.snapshotPath(new PublicIds(region).text(source.id())));
+        return forwarder.download(source.address(), ApiPaths.snapshotPath(new PublicIds(region).text(source.id())));
     }
 
     /** Ends every connection, held read and thread. */
@@ -183,7 +183,7 @@ public final class ApiServer implements AutoCloseable {
         try {
             executor.execute(work);
         } catch (RejectedExecutionException full) {
-            Answer refusal = Answers.text(UNAVAILABLE, "the server is busy: try again");
+            Answer refusal = Answer.text(UNAVAILABLE, "the server is busy: try again");
             exchanges.forEach(one -> one.answer(refusal));
         }
     }
@@ -206,7 +206,7 @@ public final class ApiServer implements AutoCloseable {
             if (route == null) {
                 exchange.answer(
                         match.isKnown()
-                                ? Answers.text(WRONG_METHOD, "Invalid method")
+                                ? Answer.text(WRONG_METHOD, "Invalid method")
                                 : UnservedRoutes.response(request.path()));
                 return;
             }
@@ -231,7 +231,7 @@ public final class ApiServer implements AutoCloseable {
                     request.body(),
                     route.inputs(),
                     passed.options());
-            boolean isOfTask = route.path().startsWith(TaskRoutes.PREFIX);
+            boolean isOfTask = route.path().startsWith(ApiPaths.CLIENT);
             if (!isOfTask
                     && !ApiRoutes.isOfAgent(route)
                     && !route.path().equals(ExecRoute.ACTION_PATH)
@@ -240,7 +240,7 @@ public final class ApiServer implements AutoCloseable {
             }
             address = isOfTask
                     ? TaskRoutes.remoteAddress(call)
-                    : route.path().equals(MonitorRoute.PATH) ? MonitorRoute.remoteAddress(call) : "";
+                    : route.path().equals(ApiPaths.MONITOR) ? MonitorRoute.remoteAddress(call) : "";
             if (address.isEmpty()) {
                 answer(route.endpoint(), call, passed.warnings(), request, exchange);
             } else {

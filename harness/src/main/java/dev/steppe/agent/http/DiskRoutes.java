@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** Routes that delete the files of ended allocations, or send their data to a replacement. Clients answer them. */
 final class DiskRoutes {
     private static final System.Logger LOG = System.getLogger(DiskRoutes.class.getName());
-    private static final String ALLOCATION = TaskRoutes.PREFIX + "allocation/";
-    private static final String SNAPSHOT = "/snapshot";
     /** Snapshots that are sent at a time; each has a thread. */
     private static final int SNAPSHOTS_MAX = 32;
 
@@ -41,10 +39,14 @@ final class DiskRoutes {
         Route node = Route.write("PUT", "/v1/client/gc", "deletes a node's ended allocations", "", DiskRoutes::node)
                 .with("node_id");
         Route allocation = Route.write(
-                "PUT", ALLOCATION + "{id}/gc", "deletes the files of an ended allocation", "", DiskRoutes::allocation);
+                "PUT",
+                ApiPaths.ALLOCATION + "{id}/gc",
+                "deletes the files of an ended allocation",
+                "",
+                DiskRoutes::allocation);
         Route snapshot = new Route(
                 "GET",
-                snapshotPath("{id}"),
+                ApiPaths.snapshotPath("{id}"),
                 "sends the data of an ended allocation as a tar",
                 List.of(),
                 "",
@@ -55,22 +57,6 @@ final class DiskRoutes {
 
     private static Route byGet(Route route) {
         return new Route("GET", route.path(), route.summary(), route.inputs(), route.result(), route.endpoint());
-    }
-
-    static String snapshotPath(String allocation) {
-        return ALLOCATION + allocation + SNAPSHOT;
-    }
-
-    /** Whether this is the one request that the certificate of a client may send. The route checks which client. */
-    static boolean isSnapshotRequest(String method, String uri) {
-        if (!method.equals("GET") || !uri.startsWith(ALLOCATION)) {
-            return false;
-        }
-        String rest = uri.substring(ALLOCATION.length());
-        return rest.endsWith(SNAPSHOT)
-                && rest.chars()
-                        .limit(rest.length() - SNAPSHOT.length())
-                        .allMatch(c -> c == '-' || Character.digit(c, 16) >= 0);
     }
 
     private static CompletionStage<Written> node(Call call) {

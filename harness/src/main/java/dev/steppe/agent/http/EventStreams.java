@@ -11,6 +11,7 @@ import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.model.job.JobKey;
@@ -116,7 +117,7 @@ final class EventStreams {
         long from = call.query().index();
         executor.execute(() -> {
             if (subscribers.size() == STREAMS_MAX) {
-                exchange.answer(Answers.text(UNAVAILABLE, STREAMS_MAX + " event streams are open already"));
+                exchange.answer(Answer.text(UNAVAILABLE, STREAMS_MAX + " event streams are open already"));
                 return;
             }
             Subscriber subscriber = new Subscriber(

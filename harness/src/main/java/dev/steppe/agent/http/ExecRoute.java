@@ -3,6 +3,7 @@ package dev.steppe.agent.http;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.json.TaskAction;
 import dev.steppe.client.AssignedAllocation;
@@ -94,7 +95,7 @@ final class ExecRoute {
                     exchange.answer(
                             fault.getCause() instanceof RequestRefused refused
                                     ? Answers.refusal(refused)
-                                    : Answers.text(ERROR, TaskRoutes.sentence(fault)));
+                                    : Answer.text(ERROR, TaskRoutes.sentence(fault)));
                     return null;
                 });
     }
@@ -133,7 +134,7 @@ final class ExecRoute {
                         exec.connect(session, exchange);
                     } else {
                         free.release();
-                        exchange.answer(Answers.text(ERROR, TaskRoutes.sentence(fault)));
+                        exchange.answer(Answer.text(ERROR, TaskRoutes.sentence(fault)));
                     }
                 });
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param isNullable whether the field has no zero value
  */
 record FieldType(String path, JsonNode schema, boolean isNullable) {
-    private static final JsonNode SCHEMAS = OpenApi.schemas();
+    private static final JsonNode SCHEMAS = ApiSchemas.schemas();
     /** Paths of the fields that Nomad has, and that the schemas do not describe. */
     private static final Set<String> UNDESCRIBED = undescribed();
 
@@ -85,7 +85,9 @@ record FieldType(String path, JsonNode schema, boolean isNullable) {
         return kind() == Kind.ANY
                 ? this
                 : new FieldType(
-                        path, OpenApi.schema("string").put("type", kind() == Kind.LIST ? "integer" : "string"), false);
+                        path,
+                        ApiSchemas.schema("string").put("type", kind() == Kind.LIST ? "integer" : "string"),
+                        false);
     }
 
     /** The type of what {@code part} of a selector leads to; null if there can be no such thing. */

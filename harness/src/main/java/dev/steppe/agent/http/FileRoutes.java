@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.client.AllocationFiles;
 import dev.steppe.client.AllocationFiles.Entry;
@@ -138,7 +139,7 @@ final class FileRoutes {
                 .whenCompleteAsync(
                         (files, fault) -> {
                             if (fault != null) {
-                                exchange.answer(Answers.text(NOT_FOUND, TaskRoutes.sentence(fault)));
+                                exchange.answer(Answer.text(NOT_FOUND, TaskRoutes.sentence(fault)));
                                 return;
                             }
                             try {
@@ -146,7 +147,7 @@ final class FileRoutes {
                                 streams.of(source, files.stat(path).lengthBytes())
                                         .run();
                             } catch (IOException e) {
-                                exchange.answer(Answers.text(NOT_FOUND, unreadable(path, e)));
+                                exchange.answer(Answer.text(NOT_FOUND, unreadable(path, e)));
                             }
                         },
                         executor);

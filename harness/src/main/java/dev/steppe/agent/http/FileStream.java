@@ -2,6 +2,7 @@ package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.client.TaskLog;
 import java.io.IOException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -138,7 +139,7 @@ final class FileStream implements Runnable {
             send(reader.read(offset, (int) Math.max(0, Math.min(PIECE_MAX_BYTES, endOffset - offset))), mayGrow);
         } catch (IOException e) {
             if (stream == null) {
-                exchange.answer(Answers.text(NOT_FOUND, FileRoutes.unreadable(path, e)));
+                exchange.answer(Answer.text(NOT_FOUND, FileRoutes.unreadable(path, e)));
             } else if (isFollowed) {
                 stream.end(); // The allocation was collected.
             } else {

@@ -83,18 +83,18 @@ final class HttpForwarder {
     /** Sends the request to the agent at {@code address}, {@code HOST:PORT}. */
     void forward(String address, Request request, Exchange exchange) {
         if (exchange.client() != null) { // The other agent would see the certificate of this one.
-            exchange.answer(Answers.text(FORBIDDEN, "the request of a client is not passed on: send it to " + address));
+            exchange.answer(Answer.text(FORBIDDEN, "the request of a client is not passed on: send it to " + address));
             return;
         }
         if (request.isForwarded()) {
-            exchange.answer(Answers.text(
+            exchange.answer(Answer.text(
                     ERROR,
                     "the request was passed on already: " + address
                             + " should answer it, so the addresses of these agents do not fit together"));
             return;
         }
         if (!isPermitted(address)) {
-            exchange.answer(Answers.text(
+            exchange.answer(Answer.text(
                     UNREACHABLE, "nothing is passed on to " + address + ": without TLS, agents are on this machine"));
             return;
         }
@@ -122,7 +122,7 @@ final class HttpForwarder {
                 .onSuccess(remote -> {
                     if (hasTls && !HttpTls.mayAnswer(remote, uri)) {
                         remote.close();
-                        exchange.answer(Answers.text(UNREACHABLE, wrongCertificate(address)));
+                        exchange.answer(Answer.text(UNREACHABLE, wrongCertificate(address)));
                         return;
                     }
                     remote.pause();
@@ -143,8 +143,7 @@ final class HttpForwarder {
     private static void refuseSocket(String address, Throwable fault, Exchange exchange) {
         if (fault instanceof UpgradeRejectedException refusal && refusal.getStatus() != SWITCHING) {
             Buffer body = refusal.getBody();
-            exchange.answer(
-                    Answers.text(refusal.getStatus(), body == null ? "refused by " + address : body.toString()));
+            exchange.answer(Answer.text(refusal.getStatus(), body == null ? "refused by " + address : body.toString()));
         } else {
             refuse(address, fault, exchange);
         }
@@ -236,7 +235,7 @@ final class HttpForwarder {
     private void send(String address, HttpClientRequest sent, Request request, Exchange exchange) {
         if (hasTls && !HttpTls.mayAnswer(sent.connection(), request.path())) {
             sent.reset();
-            exchange.answer(Answers.text(UNREACHABLE, wrongCertificate(address)));
+            exchange.answer(Answer.text(UNREACHABLE, wrongCertificate(address)));
             return;
         }
         exchange.onClosed(sent::reset);
@@ -265,7 +264,7 @@ final class HttpForwarder {
     }
 
     private static void refuse(String address, Throwable fault, Exchange exchange) {
-        exchange.answer(Answers.text(
+        exchange.answer(Answer.text(
                 UNREACHABLE, "the agent at " + address + " cannot be reached (" + fault.getMessage() + "): start it"));
     }
 

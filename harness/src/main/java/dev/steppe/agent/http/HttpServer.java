@@ -41,7 +41,13 @@ interface HttpServer extends AutoCloseable {
             Content body) {}
 
     /** A whole answer. */
-    record Answer(int status, String contentType, Map<String, String> headers, Content body) {}
+    record Answer(int status, String contentType, Map<String, String> headers, Content body) {
+        static final String TEXT = "text/plain; charset=utf-8";
+
+        static Answer text(int status, String message) {
+            return new Answer(status, TEXT, Map.of(), Content.of(message));
+        }
+    }
 
     /** Where the answer to one request goes. Any thread. */
     interface Exchange {

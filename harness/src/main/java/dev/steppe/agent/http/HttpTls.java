@@ -130,7 +130,7 @@ final class HttpTls {
     }
 
     private static boolean mayAnswer(Optional<PeerName> name, String path) {
-        boolean isOfMachine = path.startsWith(TaskRoutes.PREFIX) || path.startsWith(MonitorRoute.PATH);
+        boolean isOfMachine = path.startsWith(ApiPaths.CLIENT) || path.startsWith(ApiPaths.MONITOR);
         return name.isPresent() && (name.get().role() == PeerRole.SERVER || isOfMachine);
     }
 

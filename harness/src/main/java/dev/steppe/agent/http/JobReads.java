@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 /** Routes that read jobs. */
 final class JobReads {
     private static final int BAD_REQUEST = 400;
-    private static final String NO_JOB = "job not found";
 
     private JobReads() {}
 
@@ -146,7 +145,7 @@ final class JobReads {
         return (call, state) -> {
             JobVersion row = writer(state).newest(call.job());
             if (row == null) {
-                return Found.nothing(state, Table.JOBS, NO_JOB);
+                return Found.nothing(state, Table.JOBS, RefusalResponses.NO_JOB);
             }
             long index = Math.max(
                     row.indexes().modifyIndex(),

@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 final class JobWrites {
     private static final int BAD_REQUEST = 400;
     private static final int ERROR = 500;
-    static final String NO_JOB = "job not found";
     private static final long START_WAIT_SECONDS = 2;
     private static final int ATTEMPTS_MAX = 16;
 

@@ -14,7 +14,6 @@ import java.util.concurrent.Semaphore;
 
 /** The route that follows the log of an agent: this one, or that of a node or of another server. */
 final class MonitorRoute {
-    static final String PATH = "/v1/agent/monitor";
 
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
@@ -33,7 +32,7 @@ final class MonitorRoute {
     Route route() {
         return new Route(
                 "GET",
-                PATH,
+                ApiPaths.MONITOR,
                 "follows the log of an agent",
                 List.of("log_level", "log_json", "log_include_location", "plain", "node_id", "server_id"),
                 "LogFrame",

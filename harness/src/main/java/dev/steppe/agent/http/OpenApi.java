@@ -1,25 +1,18 @@
 package dev.steppe.agent.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * The OpenAPI document of the API, made of the table of routes. The schemas of the objects stand in a resource, and
  * tests hold every answer against them.
  */
 final class OpenApi {
-    private static final String SCHEMAS = "schemas.json";
-    private static final String LIST = "[]";
-    private static final Set<String> PLAIN = Set.of("string", "boolean");
     private static final List<String> OF_READS = List.of("index", "wait", "stale");
 
     private final List<Route> routes;
@@ -30,24 +23,12 @@ final class OpenApi {
         List<Route> all = new ArrayList<>(routes);
         all.add(route());
         this.routes = List.copyOf(all);
-        schemas = schemas();
+        schemas = ApiSchemas.schemas();
     }
 
     /** Serves the document. */
     Route route() {
         return Route.report("/v1/openapi.json", "describes this API", "OpenApi", call -> document());
-    }
-
-    /** The schemas of all objects by name. */
-    static JsonNode schemas() {
-        try (InputStream in = OpenApi.class.getResourceAsStream(SCHEMAS)) {
-            if (in == null) {
-                throw new IllegalStateException(SCHEMAS + " is not in the jar: build it again");
-            }
-            return new ObjectMapper().readTree(in);
-        } catch (IOException fault) {
-            throw new IllegalStateException(SCHEMAS + " cannot be read", fault);
-        }
     }
 
     ObjectNode document() {
@@ -91,7 +72,7 @@ final class OpenApi {
         ObjectNode responses = operation.putObject("responses");
         ObjectNode done = responses.putObject("200").put("description", "done");
         if (!route.result().isEmpty()) {
-            done.putObject("content").putObject("application/json").set("schema", schema(route.result()));
+            done.putObject("content").putObject("application/json").set("schema", ApiSchemas.schema(route.result()));
         }
         responses.putObject("default").put("description", "refused; the text says why");
         return operation;
@@ -123,19 +104,5 @@ final class OpenApi {
             object.withObjectProperty("properties").set(field.name(), schema);
         }
         return object;
-    }
-
-    /** The schema that a route names. */
-    static ObjectNode schema(String result) {
-        ObjectNode schema = JsonNodeFactory.instance.objectNode();
-        if (result.endsWith(LIST)) {
-            schema.put("type", "array");
-            schema.set("items", schema(result.substring(0, result.length() - LIST.length())));
-        } else if (PLAIN.contains(result)) {
-            schema.put("type", result);
-        } else {
-            schema.put("$ref", "#/components/schemas/" + result);
-        }
-        return schema;
     }
 }

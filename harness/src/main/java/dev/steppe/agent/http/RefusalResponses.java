@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * wherever Nomad refuses the same request. Any other refusal has its own message. Stateless, any thread.
  */
 final class RefusalResponses {
+    static final String NO_JOB = "job not found";
+
     private static final int BAD_REQUEST = 400;
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
@@ -194,7 +196,7 @@ final class RefusalResponses {
             case SCALE -> words(NOT_FOUND, "job \"{job.id}\" not found");
             case REVERT -> words(ERROR, "job \"{job.id}\" not found");
             case DISPATCH -> words(ERROR, "parameterized job not found");
-            default -> words(ERROR, JobWrites.NO_JOB);
+            default -> words(ERROR, NO_JOB);
         };
     }
 

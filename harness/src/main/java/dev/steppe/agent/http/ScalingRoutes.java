@@ -69,7 +69,7 @@ final class ScalingRoutes {
         JobWriter writer = new JobWriter(state.rows());
         JobVersion job = writer.newest(call.job());
         if (job == null) {
-            return Found.nothing(state, Table.JOBS, JobWrites.NO_JOB);
+            return Found.nothing(state, Table.JOBS, RefusalResponses.NO_JOB);
         }
         KeyValue row = ScalingHistory.storedFor(state.view(), job.key());
         long jobIndex = Math.max(

@@ -3,7 +3,7 @@ package dev.steppe.agent.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.agent.api.NodeWriter;
+import dev.steppe.agent.json.NomadVersion;
 import dev.steppe.gateway.GatewayMessage.MemberState;
 import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.raft.api.RaftStatus;
@@ -56,7 +56,7 @@ final class ServerHealth {
     /** The leader reports how far each server is behind it, and this server knows where it stands itself. */
     private static void progress(ObjectNode server, MemberState member, Members members, RaftStatus own) {
         if (member.memberId() == own.memberId()) {
-            server.put("Version", NodeWriter.API_VERSION);
+            server.put("Version", NomadVersion.API_VERSION);
         }
         if (member.silentMs() < 0) {
             return;

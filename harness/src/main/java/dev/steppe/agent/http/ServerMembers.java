@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.api.PublicIds;
+import dev.steppe.agent.json.NomadVersion;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberState;
 import dev.steppe.gateway.GatewayMessage.Members;
@@ -73,7 +73,7 @@ final class ServerMembers {
         ObjectNode member = server.write(true);
         member.withObjectProperty("Tags")
                 .put("dc", region.access().places().datacenter())
-                .put("build", NodeWriter.API_VERSION);
+                .put("build", NomadVersion.API_VERSION);
         return member;
     }
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.steppe.agent.api.NodeWriter;
+import dev.steppe.agent.json.NomadVersion;
 import dev.steppe.model.job.JobType;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.quorum.Membership;
@@ -106,7 +106,7 @@ final class ServerRoutes {
         RegionAccess.Places places = region.access().places();
         config.put("Datacenter", places.datacenter());
         config.put("NodeName", places.name().isEmpty() ? "server-" + status.memberId() : places.name());
-        config.putObject("Version").put("Version", NodeWriter.API_VERSION);
+        config.putObject("Version").put("Version", NomadVersion.API_VERSION);
         config.putObject("ACL").put("Enabled", false);
         config.putObject("UI").put("Enabled", false).put("ShowCLIHints", false); // There is no web page to point to.
         config.putObject("Server")

@@ -1,5 +1,6 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.snapshot.SnapshotUpload;
 import dev.steppe.agent.snapshot.SnapshotWriter;
@@ -19,7 +20,6 @@ import java.util.function.LongSupplier;
 
 /** Saves and restores the state of a region. Each request takes a thread of its own, so few run at a time. */
 final class SnapshotRoutes {
-    static final String PATH = "/v1/operator/snapshot";
 
     private static final int SAVES_MAX = 4;
     /** A restore has the present state, the image and its rows in memory, and rows take several times their image. */
@@ -55,14 +55,14 @@ final class SnapshotRoutes {
         return List.of(
                 new Route(
                         "GET",
-                        PATH,
+                        ApiPaths.REGION_SNAPSHOT,
                         "saves the state of the region, as a tar archive in gzip",
                         List.of(),
                         "",
                         new Route.Streaming((call, exchange) -> start(saves, exchange, () -> save(call, exchange)))),
                 new Route(
                         "PUT",
-                        PATH,
+                        ApiPaths.REGION_SNAPSHOT,
                         "replaces the state of the region by the saved one in the body",
                         List.of(),
                         "",
@@ -83,7 +83,7 @@ final class SnapshotRoutes {
         try {
             return transfer.run();
         } catch (IOException fault) {
-            return () -> exchange.answer(Answers.text(ERROR, "the server cannot keep the snapshot: " + fault));
+            return () -> exchange.answer(Answer.text(ERROR, "the server cannot keep the snapshot: " + fault));
         } catch (RuntimeException fault) {
             return () -> exchange.answer(Answers.refusal(fault));
         } finally {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.Route.Written;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.CheckResult;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests to the client of an allocation's node: logs, signals, restarts and checks. */
 final class TaskRoutes {
-    /** The beginning of the paths of these routes. */
-    static final String PREFIX = "/v1/client/";
 
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
@@ -134,7 +133,7 @@ final class TaskRoutes {
                 .whenCompleteAsync(
                         (log, fault) -> {
                             if (fault != null) {
-                                exchange.answer(Answers.text(NOT_FOUND, sentence(fault)));
+                                exchange.answer(Answer.text(NOT_FOUND, sentence(fault)));
                                 return;
                             }
                             try {
@@ -145,7 +144,7 @@ final class TaskRoutes {
                                         .plain(isPlain)
                                         .until(() -> hasEnded(call, target)));
                             } catch (IOException e) {
-                                exchange.answer(Answers.text(ERROR, sentence(e)));
+                                exchange.answer(Answer.text(ERROR, sentence(e)));
                             }
                         },
                         executor);
@@ -194,7 +193,7 @@ final class TaskRoutes {
 
     /** Where a client shows the states of the tasks of {@code allocation}. */
     static String statesPath(String allocation) {
-        return PREFIX + "allocation/" + allocation + "/states";
+        return ApiPaths.CLIENT + "allocation/" + allocation + "/states";
     }
 
     /** What the client last said about the allocation; null if that is simulated, or not known to it yet. */

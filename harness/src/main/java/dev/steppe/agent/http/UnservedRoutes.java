@@ -1,5 +1,6 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.agent.http.HttpServer.Answer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ final class UnservedRoutes {
     /** The response for a path that has no route at all. */
     static HttpServer.Answer response(String path) {
         if (path.startsWith("/v1/acl/")) {
-            return Answers.text(BAD_REQUEST, "ACL support disabled"); // As Nomad without ACLs; tools match on it.
+            return Answer.text(BAD_REQUEST, "ACL support disabled"); // As Nomad without ACLs; tools match on it.
         }
         for (Family family : FAMILIES) {
             if (path.startsWith(family.prefix())) {
@@ -81,6 +82,6 @@ final class UnservedRoutes {
     }
 
     private static HttpServer.Answer notServed(String feature) {
-        return Answers.text(NOT_IMPLEMENTED, "Steppe does not serve " + feature);
+        return Answer.text(NOT_IMPLEMENTED, "Steppe does not serve " + feature);
     }
 }

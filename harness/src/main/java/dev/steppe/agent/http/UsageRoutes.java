@@ -3,6 +3,7 @@ package dev.steppe.agent.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.json.NomadVersion;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -71,7 +72,7 @@ final class UsageRoutes {
             throw new RequestRefused(NOT_FOUND, "Unknown node " + call.query().text("node_id"));
         }
         String address = row.node().attributes().get(NodeClient.ADDRESS_ATTRIBUTE);
-        if (address != null && !row.node().attributes().containsKey(NodeWriter.VERSION_ATTRIBUTE)) {
+        if (address != null && !row.node().attributes().containsKey(NomadVersion.VERSION_ATTRIBUTE)) {
             throw new RequestRefused(UNAVAILABLE, "the client of the node is too old to measure that: upgrade it");
         } else if (address != null) {
             throw new ServedElsewhere(address);

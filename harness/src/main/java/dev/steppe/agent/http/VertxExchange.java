@@ -157,7 +157,7 @@ final class VertxExchange implements Exchange, Stream {
         Lease lease = isLarge ? budget.lease(body, this::disconnect) : budget.lease(this::disconnect);
         if (!lease.resize(WRITE_BYTES + Math.min(length, PIECE_MAX_BYTES))) {
             // Only a large one: small leases of responses can always be revoked, so there is room for the refusal.
-            respond(Answers.text(
+            respond(Answer.text(
                     UNAVAILABLE, "the server has no memory for this response while it sends others: try again"));
             return;
         }

@@ -134,7 +134,7 @@ final class VertxHttpServer implements HttpServer {
         Principal principal = HttpTls.principal(request.connection());
         if (principal != null && principal.kind() == Principal.Kind.NODE) {
             exchange.sentBy(principal);
-            return DiskRoutes.isSnapshotRequest(request.method().name(), request.uri());
+            return ApiPaths.isSnapshotRequest(request.method().name(), request.uri());
         }
         return principal != null && Authorizer.isUnrestricted(principal, Role.OPERATOR);
     }

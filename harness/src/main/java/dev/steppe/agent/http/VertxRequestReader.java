@@ -54,7 +54,7 @@ final class VertxRequestReader {
             handler.onRequest(described(Content.NONE), exchange);
             return;
         }
-        if (SnapshotRoutes.PATH.equals(request.path()) && !request.method().equals(HttpMethod.GET)) {
+        if (ApiPaths.REGION_SNAPSHOT.equals(request.path()) && !request.method().equals(HttpMethod.GET)) {
             exchange.beginUpload();
             handler.onRequest(described(Content.NONE), exchange);
             return;

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 final class VolumeDirectories {
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
-    private static final String PATH = TaskRoutes.PREFIX + "volume/";
+    private static final String PATH = ApiPaths.CLIENT + "volume/";
 
     private VolumeDirectories() {}
 

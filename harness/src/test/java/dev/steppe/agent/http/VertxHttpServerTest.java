@@ -73,7 +73,7 @@ final class VertxHttpServerTest {
             case "/later" -> unanswered.add(exchange);
             case "/large" ->
                 exchange.answer(new Answer(200, "", Map.of("X-Nomad-Index", "7"), Content.of(largeBody())));
-            default -> exchange.answer(Answers.text(200, "done"));
+            default -> exchange.answer(Answer.text(200, "done"));
         }
     }
 
@@ -154,7 +154,7 @@ final class VertxHttpServerTest {
         Exchange exchange = unanswered.take();
         nowNs.addAndGet(MemoryBudget.STALL_NS);
         assertEquals(BUSY, put(body));
-        exchange.answer(Answers.text(200, "done"));
+        exchange.answer(Answer.text(200, "done"));
         Eventually.equal(0L, requests::usedBytes);
         assertEquals(OK, put(body));
     }
