@@ -31,10 +31,18 @@
     <url>${steppe.repository}</url>
   </scm>
 
-  <!-- benchmarks → harness → engine → raft-log; nothing points back. -->
+  <!-- A module uses only modules above it; its ArchitectureTest lists which of their packages. -->
   <modules>
+    <module>raft-log/base</module>
     <module>raft-log</module>
     <module>engine</module>
+    <module>engine/hcl</module>
+    <module>engine/jobspec</module>
+    <module>engine/client</module>
+    <module>engine/agent</module>
+    <module>harness/console</module>
+    <module>harness/gate</module>
+    <module>harness/testkit</module>
     <module>harness</module>
     <module>benchmarks</module>
     <module>.build/bom</module>
@@ -138,8 +146,69 @@
       </dependency>
       <dependency>
         <groupId>dev.steppe</groupId>
+        <artifactId>base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>hcl</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>jobspec</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>gate</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
         <artifactId>harness</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>hcl</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>gate</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>testkit</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
 
       <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>harness</artifactId>
   <name>Steppe: harness</name>
-  <description>The steppe command: demo, load tests, replays, simulations, and tools for data directories.</description>
+  <description>The program steppe: the agent's command line, operators' commands, demo, load tests and replays.</description>
 
   <properties>
     <steppe.main.class>dev.steppe.cli.SteppeMain</steppe.main.class>
@@ -26,43 +26,15 @@
   <dependencies>
     <dependency>
       <groupId>dev.steppe</groupId>
-      <artifactId>engine</artifactId>
+      <artifactId>agent</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
+      <groupId>dev.steppe</groupId>
+      <artifactId>gate</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.tukaani</groupId>
-      <artifactId>xz</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.airlift</groupId>
-      <artifactId>aircompressor</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>de.siegmar</groupId>
-      <artifactId>fastcsv</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-core</artifactId>
+      <groupId>dev.steppe</groupId>
+      <artifactId>testkit</artifactId>
     </dependency>
     <dependency>
       <!-- Annotations in the classes of Vert.x, for the compiler only. -->
@@ -72,16 +44,6 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-codegen-json</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <!-- For a profiler that the gate command runs inside the JMH of the benchmarks. -->
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <!-- Silences the warning of slf4j-api (from cron-utils) about a missing provider. Not for benchmarks. -->
@@ -94,6 +56,16 @@
     <dependency>
       <groupId>dev.steppe</groupId>
       <artifactId>raft-log</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.steppe</groupId>
+      <artifactId>gate</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.steppe</groupId>
+      <artifactId>testkit</artifactId>
       <type>test-jar</type>
     </dependency>
     <dependency>
@@ -216,31 +188,26 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Classes with one known mistake each, which the sim command looks for beside the runnable jar. -->
+            <!-- The sim command looks for the mutants beside the runnable jar. -->
             <id>mutants-jar</id>
             <phase>process-test-classes</phase>
             <goals>
-              <goal>exec</goal>
+              <goal>copy-resources</goal>
             </goals>
             <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <classpathScope>test</classpathScope>
-              <workingDirectory>${project.basedir}</workingDirectory>
-              <arguments>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>dev.steppe.mutants.MutantsJar</argument>
-                <argument>${project.build.directory}/steppe-mutants.jar</argument>
-                <argument>${steppe.root}/raft-log/src/mutants</argument>
-                <argument>${steppe.root}/engine/src/mutants</argument>
-                <argument>${steppe.root}/harness/src/mutants</argument>
-              </arguments>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>testkit/target</directory>
+                  <includes>
+                    <include>steppe-mutants.jar</include>
+                  </includes>
+                </resource>
+              </resources>
             </configuration>
           </execution>
         </executions>

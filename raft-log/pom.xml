@@ -22,6 +22,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.steppe</groupId>
+      <artifactId>base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>

@@ -1,51 +1,30 @@
 package dev.steppe;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.steppe.architecture.ArchitectureContract;
 import dev.steppe.architecture.PackageTable;
-import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
-/**
- * The packages of benchmarks, each below those that use it. A new package is a new row: name, kind, packages it may
- * use.
- */
-final class ArchitectureTest {
-    private static final PackageTable PACKAGES =
-            PackageTable.under("dev.steppe.benchmarks").allBelow().packages("""
-                    api      | IO |
-                    baseline | IO |
-                    fenzo    | IO |
-                    fixture  | IO |
-                    history  | IO |
-                    load     | IO |
-                    log      | IO | baseline
-                    raft     | IO |
-                    peer     | IO | fixture raft
-                    place    | IO | baseline fenzo fixture
-                    replay   | IO |
-                    state    | IO | baseline fixture
-                    """);
-
-    private static final JavaClasses CLASSES = new ClassFileImporter().importPath(Path.of("target", "classes"));
-
-    @Test
-    void everyPackageHasARowAndEveryRowAClass() {
-        assertEquals(List.of(), PACKAGES.unmatched(CLASSES));
-    }
-
-    @Test
-    @Tag("portable")
-    void packagesUseOnlyWhatTheTableAllows() {
-        assertEquals(List.of(), PACKAGES.forbiddenUses(CLASSES));
-    }
-
-    @Test
-    void deterministicPackagesTouchNoClocksThreadsOrFiles() {
-        assertEquals(List.of(), PACKAGES.forbiddenApis(CLASSES));
+final class ArchitectureTest extends ArchitectureContract {
+    @Override
+    protected PackageTable table() {
+        return PackageTable.under("dev.steppe").ofOtherModules("""
+                applier archive client cluster codec command feasible fsm gateway jobspec leader load
+                model.condition model.config model.job model.job.policy model.node
+                model.placement model.retention planner raft.api raft.api.machine raft.log raft.node
+                raft.node.flight raft.snapshot raft.storage raft.storage.file region replay runtime server
+                server.planning state state.page state.table transport transport.tcp transport.tls workload
+                """).packages("""
+                benchmarks.api      | IO |
+                benchmarks.baseline | IO |
+                benchmarks.fenzo    | IO |
+                benchmarks.fixture  | IO |
+                benchmarks.history  | IO |
+                benchmarks.load     | IO |
+                benchmarks.log      | IO | benchmarks.baseline
+                benchmarks.raft     | IO |
+                benchmarks.peer     | IO | benchmarks.fixture benchmarks.raft
+                benchmarks.place    | IO | benchmarks.baseline benchmarks.fenzo benchmarks.fixture
+                benchmarks.replay   | IO |
+                benchmarks.state    | IO | benchmarks.baseline benchmarks.fixture
+                """);
     }
 }

@@ -1,94 +1,68 @@
 package dev.steppe;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.steppe.architecture.ArchitectureContract;
 import dev.steppe.architecture.PackageTable;
-import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
-/**
- * The packages of engine, each below those that use it. A new package is a new row: name, kind, packages it may use.
- */
-final class ArchitectureTest {
-    private static final PackageTable PACKAGES =
-            PackageTable.under("dev.steppe").below("""
-                    base             | DETERMINISTIC |
-                    raft.api         | API           |
-                    raft.api.machine | API           |
-                    runtime          | IO            |
-                    raft.node.flight | IO            |
-                    transport        | DETERMINISTIC |
-                    raft.quorum      | DETERMINISTIC |
-                    raft.node        | IO            |
-                    transport.tls    | IO            |
-                    transport.tcp    | IO            |
-                    """).packages("""
-                    model.condition  | DETERMINISTIC |
-                    model.job.need   | DETERMINISTIC | model.condition
-                    model.job.policy | DETERMINISTIC |
-                    model.time       | DETERMINISTIC |
-                    deadline         | DETERMINISTIC |
-                    model.timetable  | DETERMINISTIC |
-                    model.job        | DETERMINISTIC | model.condition model.job.need model.job.policy model.timetable
-                    model.config     | DETERMINISTIC | model.job
-                    model.node       | DETERMINISTIC | model.job
-                    model.placement  | DETERMINISTIC | model.job model.job.policy model.job.need model.node
-                    model.quota      | DETERMINISTIC | model.placement
-                    model.retention  | DETERMINISTIC | model.placement
-                    model.rollout    | DETERMINISTIC | model.job model.placement
-                    model.refusal    | DETERMINISTIC | model.job model.placement
-                    model.volume     | DETERMINISTIC | model.job model.placement
-                    api              | IO            | model.* raft.api transport.tls
-                    model.keyvalue   | DETERMINISTIC | model.job
-                    command          | DETERMINISTIC | model.*
-                    codec            | DETERMINISTIC | model.* command
-                    state.page       | DETERMINISTIC |
-                    capacity         | DETERMINISTIC | model.*
-                    state.table      | DETERMINISTIC | model.* capacity codec state.page
-                    state            | DETERMINISTIC | model.* codec raft.api.machine state.page state.table
-                    keyvalue         | DETERMINISTIC | model.* command state
-                    state.proposal   | DETERMINISTIC | model.* state
-                    feasible         | DETERMINISTIC | model.* capacity state state.proposal state.table
-                    reconcile        | DETERMINISTIC | model.*
-                    verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
-                    applier          | DETERMINISTIC | model.* command state verify
-                    fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state verify
-                    archive          | IO            | codec fsm model.placement model.retention raft.api.machine runtime
-                    gateway          | DETERMINISTIC | model.* codec command transport
-                    access           | AGENT         | model.* command fsm gateway state
-                    rank.score       | DETERMINISTIC | model.* capacity state state.table
-                    rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
-                    rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
-                    rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal
-                    planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
-                    queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
-                    region.spi       | API           | model.job model.rollout
-                    region           | DETERMINISTIC | codec command deadline model.config model.job model.rollout region.spi state
-                    server.planning  | IO            | applier model.job raft.node.flight
-                    leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue planner queue raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
-                    multiregion      | DETERMINISTIC | model.* deadline region.spi
-                    server           | IO            | *
-                    """);
-
-    private static final JavaClasses CLASSES = new ClassFileImporter().importPath(Path.of("target", "classes"));
-
-    @Test
-    void everyPackageHasARowAndEveryRowAClass() {
-        assertEquals(List.of(), PACKAGES.unmatched(CLASSES));
-    }
-
-    @Test
-    @Tag("portable")
-    void packagesUseOnlyWhatTheTableAllows() {
-        assertEquals(List.of(), PACKAGES.forbiddenUses(CLASSES));
-    }
-
-    @Test
-    void deterministicPackagesTouchNoClocksThreadsOrFiles() {
-        assertEquals(List.of(), PACKAGES.forbiddenApis(CLASSES));
+final class ArchitectureTest extends ArchitectureContract {
+    @Override
+    protected PackageTable table() {
+        return PackageTable.under("dev.steppe").below("""
+                pattern          | DETERMINISTIC |
+                raft.api         | API           |
+                raft.api.machine | API           |
+                runtime          | IO            |
+                raft.node.flight | IO            |
+                transport        | DETERMINISTIC |
+                raft.quorum      | DETERMINISTIC |
+                raft.node        | IO            |
+                transport.tls    | IO            |
+                transport.tcp    | IO            |
+                """).packages("""
+                model.condition  | DETERMINISTIC | pattern
+                model.job.need   | DETERMINISTIC | model.condition
+                model.job.policy | DETERMINISTIC |
+                model.time       | DETERMINISTIC |
+                deadline         | DETERMINISTIC |
+                model.timetable  | DETERMINISTIC |
+                model.job        | DETERMINISTIC | pattern model.condition model.job.need model.job.policy model.timetable
+                model.config     | DETERMINISTIC | model.job
+                model.node       | DETERMINISTIC | model.job
+                model.placement  | DETERMINISTIC | model.job model.job.policy model.job.need model.node
+                model.quota      | DETERMINISTIC | model.placement
+                model.retention  | DETERMINISTIC | model.placement
+                model.rollout    | DETERMINISTIC | model.job model.placement
+                model.refusal    | DETERMINISTIC | model.job model.placement
+                model.volume     | DETERMINISTIC | model.job model.placement
+                api              | IO            | model.* raft.api transport.tls
+                model.keyvalue   | DETERMINISTIC | model.job
+                command          | DETERMINISTIC | model.*
+                codec            | DETERMINISTIC | model.* command
+                state.page       | DETERMINISTIC |
+                capacity         | DETERMINISTIC | model.*
+                state.table      | DETERMINISTIC | model.* capacity codec state.page
+                state            | DETERMINISTIC | model.* codec raft.api.machine state.page state.table
+                keyvalue         | DETERMINISTIC | model.* command state
+                state.proposal   | DETERMINISTIC | model.* state
+                feasible         | DETERMINISTIC | pattern model.* capacity state state.proposal state.table
+                reconcile        | DETERMINISTIC | model.*
+                verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
+                applier          | DETERMINISTIC | model.* command state verify
+                fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state verify
+                archive          | IO            | codec fsm model.placement model.retention raft.api.machine runtime
+                gateway          | DETERMINISTIC | model.* codec command transport
+                access           | AGENT         | model.* command fsm gateway state
+                rank.score       | DETERMINISTIC | model.* capacity state state.table
+                rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
+                rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
+                rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal
+                planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
+                queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
+                region.spi       | API           | model.job model.rollout
+                region           | DETERMINISTIC | codec command deadline model.config model.job model.rollout region.spi state
+                server.planning  | IO            | applier model.job raft.node.flight
+                leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue planner queue raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
+                multiregion      | DETERMINISTIC | model.* deadline region.spi
+                server           | IO            | *
+                """);
     }
 }

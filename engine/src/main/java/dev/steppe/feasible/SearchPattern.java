@@ -1,21 +1,21 @@
 package dev.steppe.feasible;
 
 import com.google.re2j.Pattern;
-import dev.steppe.model.condition.PatternRules;
 import dev.steppe.model.node.NodeRules;
+import dev.steppe.pattern.PatternLimits;
 
 /**
  * A RE2 pattern that may match anywhere in a text, in time proportional to the length of the text
- * ({@code engine/docs/jobs/constraints.md#patterns}). A pattern that {@link PatternRules} rejects never matches.
+ * ({@code engine/docs/jobs/constraints.md#patterns}). A pattern that {@link PatternLimits} rejects never matches.
  *
  * @param effortMax limit for the characters of a text times the instructions of the pattern
  */
 record SearchPattern(Pattern pattern, long effortMax) implements ValuePredicate {
     /** Enough for the longest pattern, with several instructions for each part, on the longest attribute of a node. */
-    private static final long EFFORT_MAX = 4L * PatternRules.PARTS_MAX * NodeRules.TEXT_MAX_BYTES;
+    private static final long EFFORT_MAX = 4L * PatternLimits.PARTS_MAX * NodeRules.TEXT_MAX_BYTES;
 
     static ValuePredicate of(String written, ConditionParser conditionParser) {
-        Pattern pattern = PatternRules.compiled(written);
+        Pattern pattern = PatternLimits.compiled(written);
         return pattern == null
                 ? left -> false
                 : new SearchPattern(pattern, conditionParser == ConditionParser.FIRST ? Long.MAX_VALUE : EFFORT_MAX);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.re2j.Pattern;
-import dev.steppe.model.condition.PatternRules;
+import dev.steppe.pattern.PatternLimits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,7 +57,7 @@ final class SearchPatternTest {
 
     @Test
     void findsNothingWithAPatternThatIsTooLong() {
-        String longest = "a".repeat(PatternRules.PATTERN_MAX_BYTES);
+        String longest = "a".repeat(PatternLimits.PATTERN_MAX_BYTES);
         assertTrue(SearchPattern.of(longest, ConditionParser.NEWEST).accepts(longest + "a"));
         assertFalse(SearchPattern.of(longest + "a", ConditionParser.NEWEST).accepts(longest + "a"));
         assertFalse(

@@ -1,5 +1,6 @@
 package dev.steppe.cli;
 
+import dev.steppe.console.Console;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

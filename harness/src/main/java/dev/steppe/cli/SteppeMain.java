@@ -1,5 +1,22 @@
 package dev.steppe.cli;
 
+import dev.steppe.cli.agent.AgentCommand;
+import dev.steppe.cli.agent.ConfigCommand;
+import dev.steppe.cli.agent.LogCommand;
+import dev.steppe.cli.agent.TlsCommand;
+import dev.steppe.cli.operator.CommandGroup;
+import dev.steppe.cli.operator.StatusCommand;
+import dev.steppe.cli.tools.DemoCommand;
+import dev.steppe.cli.tools.DoctorCommand;
+import dev.steppe.cli.tools.LoadCommand;
+import dev.steppe.cli.tools.PlaceCommand;
+import dev.steppe.cli.tools.RehearseCommand;
+import dev.steppe.cli.tools.ReplayCommand;
+import dev.steppe.cli.tools.SimCommand;
+import dev.steppe.console.AsciiLocale;
+import dev.steppe.console.BuildVersion;
+import dev.steppe.console.Console;
+import dev.steppe.gate.GateCommand;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 /**
- * What does the {@code steppe} command accept, print and return?
+ * Which commands does {@code steppe} have?
  *
- * <p>Each command parses its options, calls the package that does the work, and prints its report as text or JSON.
- * Owned by the main thread. Not here: anything that a program embedding Steppe would need.
+ * <p>The main class, shell completion, and the training run of the packages. Owned by the main thread. Not here: the
+ * commands ({@code cli.agent}, {@code cli.operator}, {@code cli.tools}).
  */
 @NullMarked
 package dev.steppe.cli;

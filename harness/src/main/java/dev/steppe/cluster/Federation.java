@@ -1,6 +1,7 @@
 package dev.steppe.cluster;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RaftStatus;

@@ -1,5 +1,6 @@
 package dev.steppe.cluster;
 
+import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.server.ServerConfig;
 import java.nio.file.Path;

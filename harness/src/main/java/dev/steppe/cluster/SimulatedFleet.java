@@ -1,5 +1,6 @@
 package dev.steppe.cluster;
 
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.ReportAllocations;
 import dev.steppe.command.Command.ReportAllocations.Report;

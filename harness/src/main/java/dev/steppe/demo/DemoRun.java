@@ -1,9 +1,9 @@
 package dev.steppe.demo;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
-import dev.steppe.cluster.GatewayClient;
 import dev.steppe.cluster.SimulatedFleet;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;

@@ -2,9 +2,9 @@ package dev.steppe.demo;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
-import dev.steppe.cluster.GatewayClient;
 import dev.steppe.cluster.RegionClocks;
 import dev.steppe.cluster.RegionFaults;
 import dev.steppe.cluster.RegionPaths;

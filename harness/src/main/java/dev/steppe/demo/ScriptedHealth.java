@@ -1,6 +1,6 @@
 package dev.steppe.demo;
 
-import dev.steppe.cluster.GatewayClient;
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.SimulatedFleet;
 import dev.steppe.cluster.SimulatedFleet.Behaviour;
 import dev.steppe.gateway.GatewayMessage.Assignment;

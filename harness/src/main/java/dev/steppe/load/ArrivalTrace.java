@@ -1,9 +1,9 @@
 package dev.steppe.load;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.text.Column;
-import dev.steppe.text.TableOptions;
-import dev.steppe.text.TableReader;
+import dev.steppe.text.table.Column;
+import dev.steppe.text.table.TableOptions;
+import dev.steppe.text.table.TableReader;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;

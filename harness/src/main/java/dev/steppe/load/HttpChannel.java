@@ -1,8 +1,8 @@
 package dev.steppe.load;
 
-import dev.steppe.agent.http.ApiServer;
-import dev.steppe.agent.http.RegionAccess;
 import dev.steppe.agent.process.ServerAccess;
+import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cluster.Federation;

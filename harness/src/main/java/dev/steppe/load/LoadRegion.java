@@ -1,10 +1,10 @@
 package dev.steppe.load;
 
+import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
-import dev.steppe.cluster.GatewayClient;
-import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.load.LoadOptions.Pace;

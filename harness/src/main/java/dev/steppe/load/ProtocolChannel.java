@@ -1,6 +1,6 @@
 package dev.steppe.load;
 
-import dev.steppe.cluster.GatewayClient;
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.gateway.GatewayMessage;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;

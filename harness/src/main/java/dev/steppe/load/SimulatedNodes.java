@@ -1,6 +1,6 @@
 package dev.steppe.load;
 
-import dev.steppe.cluster.GatewayClient;
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.SimulatedFleet;
 import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.gateway.GatewayMessage;

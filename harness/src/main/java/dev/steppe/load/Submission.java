@@ -1,9 +1,9 @@
 package dev.steppe.load;
 
-import dev.steppe.agent.json.JobDocumentWriter;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.jobspec.JobDocumentWriter;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;

@@ -2,17 +2,17 @@ package dev.steppe.place;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.agent.json.FailureWriter;
-import dev.steppe.agent.json.Times;
-import dev.steppe.agent.json.World;
+import dev.steppe.jobspec.FailureWriter;
+import dev.steppe.jobspec.Times;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.place.world.World;
 import java.util.List;
 
 /**
- * Failed groups and deployments in the JSON format of {@code steppe place}; see {@code engine/docs/reference/commands.md},
- * place.
+ * Failed groups and deployments in the JSON format of {@code steppe place}; see
+ * {@code engine/docs/reference/commands.md}, place.
  */
 final class FailureDocument {
     private final World world;

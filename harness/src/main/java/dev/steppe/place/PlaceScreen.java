@@ -1,7 +1,6 @@
 package dev.steppe.place;
 
-import dev.steppe.agent.json.Times;
-import dev.steppe.agent.json.World;
+import dev.steppe.jobspec.Times;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -9,6 +8,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.place.PlaceAnswer.Noted;
 import dev.steppe.place.PlaceAnswer.Placement;
 import dev.steppe.place.PlaceAnswer.Stopped;
+import dev.steppe.place.world.World;
 import dev.steppe.planner.NodeVerdict;
 import dev.steppe.planner.Remedy;
 import java.io.PrintWriter;

@@ -1,7 +1,5 @@
 package dev.steppe.place;
 
-import dev.steppe.agent.json.NodeReading;
-import dev.steppe.agent.json.World;
 import dev.steppe.applier.ApplierConfig;
 import dev.steppe.applier.ApplierOutput;
 import dev.steppe.applier.PlanAnswer;
@@ -14,6 +12,8 @@ import dev.steppe.fsm.EngineFsm;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.place.world.NodeReading;
+import dev.steppe.place.world.World;
 import dev.steppe.planner.EvaluationRun;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.DescribedState;

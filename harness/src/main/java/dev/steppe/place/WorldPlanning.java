@@ -1,10 +1,10 @@
 package dev.steppe.place;
 
-import dev.steppe.agent.json.World;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.place.world.World;
 import dev.steppe.planner.Explanation;
 import dev.steppe.planner.PlanAttempt;
 import dev.steppe.planner.Planner;

@@ -1,7 +1,7 @@
 package dev.steppe.replay;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.text.TableOptions;
+import dev.steppe.text.table.TableOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

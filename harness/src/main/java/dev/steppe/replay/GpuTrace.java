@@ -1,9 +1,9 @@
 package dev.steppe.replay;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.text.Column;
-import dev.steppe.text.TableOptions;
-import dev.steppe.text.TableReader;
+import dev.steppe.text.table.Column;
+import dev.steppe.text.table.TableOptions;
+import dev.steppe.text.table.TableReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
 import dev.steppe.raft.log.LogConfig;
 import dev.steppe.raft.log.LogIdentity;
 import dev.steppe.raft.log.LogPosition;

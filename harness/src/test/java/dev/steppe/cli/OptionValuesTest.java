@@ -3,6 +3,7 @@ package dev.steppe.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.console.Range;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Field;

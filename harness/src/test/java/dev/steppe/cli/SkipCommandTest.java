@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
 import dev.steppe.raft.api.SkippedEntry;
 import dev.steppe.raft.log.LogConfig;
 import dev.steppe.raft.log.LogIdentity;

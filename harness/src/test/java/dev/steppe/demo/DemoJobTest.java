@@ -2,7 +2,7 @@ package dev.steppe.demo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.steppe.cli.JobFile;
+import dev.steppe.cli.tools.JobFile;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;
 import java.nio.charset.StandardCharsets;

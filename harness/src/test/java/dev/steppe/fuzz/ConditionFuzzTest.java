@@ -8,7 +8,6 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.steppe.feasible.GroupConditions;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Constraint.Operator;
-import dev.steppe.model.condition.PatternRules;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
@@ -20,6 +19,7 @@ import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.timetable.Timetable;
+import dev.steppe.pattern.PatternLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +52,7 @@ final class ConditionFuzzTest {
             holds(left, operator, right, Subject.NODE);
             holds(left, operator, right, Subject.DEVICE);
         }
-        if (!PatternRules.breach(right).isEmpty()) {
+        if (!PatternLimits.violation(right).isEmpty()) {
             assertFalse(holds(left, Operator.REGEXP, right, Subject.NODE), "a refused pattern is found nowhere");
         } else {
             assertEquals(

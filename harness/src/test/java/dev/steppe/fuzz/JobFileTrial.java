@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.agent.json.JobDocumentReader;
-import dev.steppe.agent.json.JobReading;
 import dev.steppe.hcl.Functions;
 import dev.steppe.hcl.HclProblem;
 import dev.steppe.jobfile.JobFileReader;
 import dev.steppe.jobfile.JobFileReading;
 import dev.steppe.jobfile.JobVariables;
+import dev.steppe.jobspec.JobDocumentReader;
+import dev.steppe.jobspec.JobReading;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.steppe.agent.json.World;
-import dev.steppe.agent.json.WorldReader;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.place.PlaceDocument;
 import dev.steppe.place.WorldPlanning;
+import dev.steppe.place.world.World;
+import dev.steppe.place.world.WorldReader;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 

@@ -2,7 +2,7 @@ package dev.steppe.load;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.steppe.cluster.GatewayClient;
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.load.LoadOptions.Pace;
 import dev.steppe.runtime.ManualClock;
 import dev.steppe.transport.PeerIdentity;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.config.ReservationConfig;
-import dev.steppe.text.TableOptions;
+import dev.steppe.text.table.TableOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

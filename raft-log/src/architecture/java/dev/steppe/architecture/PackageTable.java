@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,7 +26,7 @@ public final class PackageTable {
 
     private final String root;
     private final Map<String, Row> rows = new LinkedHashMap<>();
-    private boolean isAllBelowAllowed;
+    private final Set<String> ofOtherModules = new TreeSet<>();
 
     private PackageTable(String root) {
         this.root = root;
@@ -42,9 +43,9 @@ public final class PackageTable {
         return this;
     }
 
-    /** Allows packages of kind {@link PackageKind#IO} everything in the modules below. */
-    public PackageTable allBelow() {
-        isAllBelowAllowed = true;
+    /** Names the packages of other modules that this module's packages of kind {@link PackageKind#IO} may use. */
+    public PackageTable ofOtherModules(String names) {
+        ofOtherModules.addAll(List.of(names.strip().split("\\s+")));
         return this;
     }
 
@@ -71,6 +72,12 @@ public final class PackageTable {
                 violations.put(row.name, " has a row in the table but no class");
             }
         }
+        Set<String> unused = new TreeSet<>(ofOtherModules);
+        classes.stream()
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .forEach(dependency ->
+                        unused.remove(packageOf(dependency.getTargetClass().getBaseComponentType())));
+        unused.forEach(name -> violations.put(name, " is listed as a package of another module but is not used"));
         return sentences(violations);
     }
 
@@ -82,7 +89,7 @@ public final class PackageTable {
                 .forEach(dependency -> {
                     JavaClass used = dependency.getTargetClass().getBaseComponentType();
                     Row user = rows.get(packageOf(dependency.getOriginClass()));
-                    if (user != null && isOurs(used) && !mayUse(user, used, classes)) {
+                    if (user != null && isOurs(used) && !mayUse(user, used)) {
                         String pair = user.name + " may not use " + packageOf(used);
                         violations.merge(pair, ": " + dependency.getDescription(), PackageTable::first);
                     }
@@ -106,12 +113,12 @@ public final class PackageTable {
         return new ArrayList<>(violations);
     }
 
-    private boolean mayUse(Row user, JavaClass type, JavaClasses classes) {
+    private boolean mayUse(Row user, JavaClass type) {
         String used = packageOf(type);
         if (used.equals(user.name) || used.equals(USED_BY_ALL) || user.used.contains(used)) {
             return true;
         }
-        return isAllBelowAllowed && user.kind == PackageKind.IO && !classes.contain(type.getName());
+        return user.kind == PackageKind.IO && ofOtherModules.contains(used);
     }
 
     private static String first(String one, String other) {

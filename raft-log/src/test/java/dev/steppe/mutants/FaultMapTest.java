@@ -24,8 +24,7 @@ final class FaultMapTest {
     private static final Path ALL_MODULES = Path.of("..");
     private static final int MISTAKE_COUNT = 40;
     private static final Pattern TEST = Pattern.compile("`(\\w+Test)(\\$\\w+)?\\.(\\w+)`");
-    private static final Path MARKS =
-            Path.of("..", "harness", "src", "main", "java", "dev", "steppe", "fault", "CoverageMark.java");
+    private static final Path MARKS = Path.of("../harness/testkit/src/main/java/dev/steppe/fault/CoverageMark.java");
     private static final Pattern MARK = Pattern.compile("`([A-Z]{3}[A-Z_]*)`");
     private static final Pattern FAULT = Pattern.compile("\\| ([SNPU]\\d+) \\|[^|]+\\|([^|]+)\\|");
 

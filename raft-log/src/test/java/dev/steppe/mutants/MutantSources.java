@@ -16,9 +16,12 @@ final class MutantSources {
     /** Where the mutants are. */
     static final Path FOLDER = Path.of("src", "mutants");
 
-    /** The modules whose production sources may be changed: that of the working directory, and its neighbours. */
+    /**
+     * The modules whose production sources may be changed: that of the working directory, and those that testkit
+     * simulates.
+     */
     private static final List<Path> MODULES =
-            List.of(Path.of(""), Path.of("..", "raft-log"), Path.of("..", "engine"), Path.of("..", "harness"));
+            List.of(Path.of(""), Path.of("../../raft-log"), Path.of("../../engine"), Path.of("../../engine/client"));
 
     private static final Path PRODUCTION = Path.of("src", "main", "java", "dev", "steppe");
     private static final String ENDING = ".mutant";

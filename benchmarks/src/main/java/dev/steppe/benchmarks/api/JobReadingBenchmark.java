@@ -1,12 +1,12 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.agent.json.JobBody;
-import dev.steppe.agent.json.JobFinding;
-import dev.steppe.agent.json.JobReading;
-import dev.steppe.agent.json.JobRequest;
-import dev.steppe.agent.json.JobRequestReader;
 import dev.steppe.client.CachedJobCheck;
 import dev.steppe.client.JobCheck;
+import dev.steppe.jobspec.JobBody;
+import dev.steppe.jobspec.JobFinding;
+import dev.steppe.jobspec.JobReading;
+import dev.steppe.jobspec.JobRequest;
+import dev.steppe.jobspec.JobRequestReader;
 import dev.steppe.model.job.Job;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

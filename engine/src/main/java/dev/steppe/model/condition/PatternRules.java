@@ -1,54 +1,28 @@
 package dev.steppe.model.condition;
 
 import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
-import java.nio.charset.StandardCharsets;
+import dev.steppe.pattern.PatternLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits on patterns, checked before a pattern is compiled ({@code engine/docs/jobs/constraints.md#patterns}). Patterns are
- * RE2, so matching takes linear time; the compiler expands repetitions, so the expanded length is limited too.
+ * The former name of {@link PatternLimits}.
+ *
+ * @deprecated use {@link PatternLimits}
  */
+@Deprecated
 public final class PatternRules {
-    /** Longest pattern, in UTF-8 bytes. */
-    public static final int PATTERN_MAX_BYTES = 1_024;
-    /** Longest pattern once repetitions are expanded. Patterns without repetitions stay far below. */
-    public static final int PARTS_MAX = 4_096;
+    public static final int PATTERN_MAX_BYTES = PatternLimits.PATTERN_MAX_BYTES;
+    public static final int PARTS_MAX = PatternLimits.PARTS_MAX;
 
     private PatternRules() {}
 
-    /** What is wrong with {@code pattern}, as the end of a sentence that begins with its name; empty if it is valid. */
+    /** As {@link PatternLimits#violation}. */
     public static String breach(String pattern) {
-        String breach = breachOfLength(pattern);
-        if (!breach.isEmpty()) {
-            return breach;
-        }
-        try {
-            Pattern.compile(pattern);
-            return "";
-        } catch (PatternSyntaxException e) {
-            return "is no pattern (" + e.getDescription() + "); write it as RE2 does";
-        } catch (RuntimeException | StackOverflowError e) {
-            return "cannot be compiled (" + e.getClass().getSimpleName() + "); write it in a simpler way";
-        }
+        return PatternLimits.violation(pattern);
     }
 
-    /** The compiled pattern; null if it is invalid for any reason, including a failure of the library. */
+    /** As {@link PatternLimits#compiled}. */
     public static @Nullable Pattern compiled(String pattern) {
-        try {
-            return breachOfLength(pattern).isEmpty() ? Pattern.compile(pattern) : null;
-        } catch (RuntimeException | StackOverflowError malformed) {
-            return null;
-        }
-    }
-
-    private static String breachOfLength(String pattern) {
-        int bytes = pattern.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > PATTERN_MAX_BYTES) {
-            return "has " + bytes + " bytes; a pattern may have at most " + PATTERN_MAX_BYTES;
-        }
-        return PatternLength.of(pattern) > PARTS_MAX
-                ? "repeats more than " + PARTS_MAX + " parts; use smaller numbers in braces"
-                : "";
+        return PatternLimits.compiled(pattern);
     }
 }

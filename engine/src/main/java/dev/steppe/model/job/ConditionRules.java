@@ -3,16 +3,17 @@ package dev.steppe.model.job;
 import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Constraint.Operator;
-import dev.steppe.model.condition.PatternRules;
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.condition.Spread;
 import dev.steppe.model.job.ImpossibleConditions.Subject;
+import dev.steppe.pattern.PatternLimits;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Rules for constraints, affinities and spreads ({@code engine/docs/jobs/constraints.md}, {@code engine/docs/reference/scoring.md}).
+ * Rules for constraints, affinities and spreads ({@code engine/docs/jobs/constraints.md},
+ * {@code engine/docs/reference/scoring.md}).
  */
 final class ConditionRules {
     private static final int WEIGHT_MAX = 100;
@@ -140,7 +141,7 @@ final class ConditionRules {
         problems.text(at.member("RTarget"), constraint.right());
         String right = constraint.right();
         if (constraint.operator() == Operator.REGEXP && !right.startsWith("${")) {
-            String wrong = PatternRules.breach(right);
+            String wrong = PatternLimits.violation(right);
             if (!wrong.isEmpty()) {
                 problems.add(at.member("RTarget"), wrong);
             }

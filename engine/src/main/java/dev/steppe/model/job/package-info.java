@@ -3,8 +3,8 @@
  * validation.
  *
  * <p>Members that Steppe does not interpret are stored as {@link dev.steppe.model.job.Opaque} bytes and returned
- * unchanged. Not here: JSON ({@code agent.json}), the binary encoding ({@code codec}), and the allocations and
- * deployments of a job ({@code model.placement}, {@code model.rollout}).
+ * unchanged. Not here: JSON ({@code jobspec}), the binary encoding ({@code codec}), and the allocations and deployments
+ * of a job ({@code model.placement}, {@code model.rollout}).
  */
 @NullMarked
 package dev.steppe.model.job;

@@ -1,15 +1,15 @@
 package dev.steppe.agent.dev;
 
-import dev.steppe.agent.http.ApiServer;
-import dev.steppe.agent.http.RegionAccess;
+import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.process.ServerAccess;
+import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.TaskVariables;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
-import dev.steppe.cluster.GatewayClient;
-import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.cluster.SimulatedFleet;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.runtime.AgentHost;

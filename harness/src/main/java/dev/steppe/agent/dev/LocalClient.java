@@ -1,16 +1,16 @@
 package dev.steppe.agent.dev;
 
-import dev.steppe.agent.client.ClientIdentity;
-import dev.steppe.agent.client.ClientSession;
-import dev.steppe.agent.http.NodeClient;
 import dev.steppe.agent.process.AgentDirectory;
 import dev.steppe.agent.process.MachineClient;
+import dev.steppe.agent.state.NodeClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.ClientSettings;
-import dev.steppe.cluster.GatewayClient;
+import dev.steppe.client.link.GatewayClient;
+import dev.steppe.client.session.ClientIdentity;
+import dev.steppe.client.session.ClientSession;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;

@@ -1,8 +1,8 @@
 package dev.steppe.agent.dev;
 
-import dev.steppe.agent.api.PublicIds;
 import dev.steppe.cluster.SimulatedFleet.Behaviour;
 import dev.steppe.gateway.GatewayMessage.Assignment;
+import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.steppe.agent.client.ClientIdentity;
-import dev.steppe.agent.client.ClientSession;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.client.ClientConfig;
-import dev.steppe.cluster.GatewayClient;
+import dev.steppe.client.link.GatewayClient;
+import dev.steppe.client.session.ClientIdentity;
+import dev.steppe.client.session.ClientSession;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.runtime.HaltSwitch;

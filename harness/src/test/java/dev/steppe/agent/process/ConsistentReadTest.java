@@ -3,13 +3,13 @@ package dev.steppe.agent.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.agent.http.ApiServer;
-import dev.steppe.agent.http.RegionAccess;
+import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
-import dev.steppe.cluster.ServerDefaults;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.Resources;

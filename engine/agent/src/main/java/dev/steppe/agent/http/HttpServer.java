@@ -1,0 +1,126 @@
+package dev.steppe.agent.http;
+
+import dev.steppe.access.Principal;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the API needs of an HTTP server, so that the library behind it can be changed. A server listens on one loopback
+ * port, or under TLS on any, until it is closed.
+ */
+public interface HttpServer extends AutoCloseable {
+    /** The port on which it listens. */
+    int port();
+
+    @Override
+    void close();
+
+    /** Receives each request, on a thread that must not be blocked. */
+    @FunctionalInterface
+    interface Handler {
+        void onRequest(Request request, Exchange exchange);
+    }
+
+    /**
+     * A whole request.
+     *
+     * @param path as sent, with {@code %} escapes
+     * @param query as sent; empty if there is none
+     * @param origin page from which a browser sent it; null if it is no browser
+     * @param host the host that the client asked for, with its port
+     * @param isForwarded whether another agent has passed it on
+     */
+    record Request(
+            String method,
+            String path,
+            String query,
+            @Nullable String origin,
+            String host,
+            boolean isForwarded,
+            Content body) {}
+
+    /** A whole answer. */
+    record Answer(int status, String contentType, Map<String, String> headers, Content body) {
+        public static final String TEXT = "text/plain; charset=utf-8";
+
+        public static Answer text(int status, String message) {
+            return new Answer(status, TEXT, Map.of(), Content.of(message));
+        }
+    }
+
+    /** Where the answer to one request goes. Any thread. */
+    interface Exchange {
+        /** Sends the answer; may be called once, without effect if the client is gone. */
+        void answer(Answer answer);
+
+        /** Begins an answer that has no end. */
+        default Stream stream(String contentType) {
+            return stream(contentType, Map.of());
+        }
+
+        /** Begins an answer with status 200 that is sent piece by piece; {@code headers} may have its length. */
+        Stream stream(String contentType, Map<String, String> headers);
+
+        /** The body of a request that is too large to be collected; null if the body is in the request. */
+        @Nullable
+        Upload upload();
+
+        /** The sender if it has shown the certificate of a node's client, which is good for one route; else null. */
+        default @Nullable Principal client() {
+            return null;
+        }
+
+        /** Whether the client asked for a WebSocket. */
+        boolean isUpgrade();
+
+        /** Goes on as a WebSocket, if the client asked for one. Completes when it is open, or the client is gone. */
+        CompletionStage<Socket> socket(SocketReceiver receiver);
+
+        /** Calls {@code closed} if the client goes away before it was answered, or when a stream ends. */
+        void onClosed(Runnable closed);
+    }
+
+    /** A body that is read part by part. Any thread. */
+    interface Upload {
+        /** The next part, empty after the last one; fails if the client is gone. One call at a time. */
+        CompletionStage<Content> next();
+    }
+
+    /** An answer that is written piece by piece. Any thread. */
+    interface Stream {
+        /** Sends {@code piece}; false if the client reads too slowly, and it was not sent. */
+        boolean write(Content piece);
+
+        /** Sends {@code piece}. Completes when the network has taken it; fails if the client is gone. */
+        CompletionStage<Void> send(Content piece);
+
+        void end();
+
+        /** Closes the connection, so that the client does not take what it has for the whole. */
+        void fail();
+    }
+
+    /** A connection on which both sides send texts. Any thread. */
+    interface Socket {
+        /** Sends a text. Completes when the network has taken it, so that a sender can wait for a slow reader. */
+        CompletionStage<Void> send(Content text);
+
+        /** Ends the connection after what was sent. */
+        void close();
+    }
+
+    /** Receives what the client sends, on a thread that must not be blocked. */
+    interface SocketReceiver {
+        /** Takes a text; the next one is read when the stage has completed. */
+        CompletionStage<Void> onText(String text);
+
+        /** The connection has ended, whoever ended it; texts may still follow. Called once. */
+        void onClosed();
+
+        /** The connection has ended, and every text was taken. Called once. */
+        default void onEnd() {
+            // The end of the connection is enough to know.
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.steppe.agent.http;
+
+import dev.steppe.access.Principal;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.transport.PeerName;
+import dev.steppe.transport.PeerRole;
+import dev.steppe.transport.tls.TlsConfig;
+import io.vertx.core.Future;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.WebSocket;
+import io.vertx.core.http.WebSocketClientOptions;
+import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.ServerSSLOptions;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * TLS for the HTTP API, with the files of the cluster. Both ends show a certificate. One of a client speaks for its
+ * machine only, so it gives no access to the API; those of servers do, and those that name no member of the cluster,
+ * which are for operators.
+ */
+public final class HttpTls {
+    private static final int SAN_URI = 6;
+
+    private final TlsConfig.Pem files;
+
+    public HttpTls(TlsConfig.Pem files) {
+        this.files = files;
+    }
+
+    void secure(HttpServerOptions options) {
+        options.setSsl(true)
+                .setClientAuth(ClientAuth.REQUIRED)
+                .setKeyCertOptions(key())
+                .setTrustOptions(trust());
+    }
+
+    /** The same for a server that listens already. */
+    ServerSSLOptions ofServer() {
+        return new ServerSSLOptions()
+                .setClientAuth(ClientAuth.REQUIRED)
+                .setKeyCertOptions(key())
+                .setTrustOptions(trust());
+    }
+
+    /** An address states where an agent is, and its certificate who it is: {@link #mayAnswer} checks that. */
+    void secure(HttpClientOptions options) {
+        options.setSsl(true).setVerifyHost(false).setKeyCertOptions(key()).setTrustOptions(trust());
+    }
+
+    /** The same for WebSockets. */
+    void secure(WebSocketClientOptions options) {
+        options.setSsl(true).setVerifyHost(false).setKeyCertOptions(key()).setTrustOptions(trust());
+    }
+
+    /** The same for a client that exists already. */
+    ClientSSLOptions ofClient() {
+        return new ClientSSLOptions()
+                .setHostnameVerificationAlgorithm("")
+                .setKeyCertOptions(key())
+                .setTrustOptions(trust());
+    }
+
+    /** Waits for a change of options, which reads the files. */
+    static void await(Future<Boolean> change) throws OperatingFault {
+        try {
+            change.toCompletionStage().toCompletableFuture().get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            throw new OperatingFault("the certificates cannot be used: " + e.getCause(), e);
+        }
+    }
+
+    private PemKeyCertOptions key() {
+        return new PemKeyCertOptions()
+                .setCertPath(files.chain().toString())
+                .setKeyPath(files.key().toString());
+    }
+
+    private PemTrustOptions trust() {
+        return new PemTrustOptions().addCertPath(files.authorities().toString());
+    }
+
+    /** Who has opened the connection; null if its certificate has a name that is not of this project. */
+    static @Nullable Principal principal(HttpConnection connection) {
+        try {
+            return name(connection.peerCertificates()).map(HttpTls::principal).orElse(Principal.OPERATOR);
+        } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
+            return null;
+        }
+    }
+
+    /** Over HTTP, servers of every region pass on what operators request. */
+    private static Principal principal(PeerName name) {
+        return name.role() == PeerRole.CLIENT ? Principal.node(name.memberId()) : Principal.SERVER;
+    }
+
+    /**
+     * Whether the agent that has accepted the connection may answer a request for {@code path}: a server, or a client
+     * if the request is about its machine. Otherwise a client that took the address of a server would get its jobs.
+     */
+    static boolean mayAnswer(HttpConnection connection, String path) {
+        try {
+            return mayAnswer(name(connection.peerCertificates()), path);
+        } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
+            return false;
+        }
+    }
+
+    /** The same for a WebSocket. */
+    static boolean mayAnswer(WebSocket socket, String path) {
+        try {
+            return mayAnswer(name(socket.peerCertificates()), path);
+        } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
+            return false;
+        }
+    }
+
+    private static boolean mayAnswer(Optional<PeerName> name, String path) {
+        boolean isOfMachine = path.startsWith(ApiPaths.CLIENT) || path.startsWith(ApiPaths.MONITOR);
+        return name.isPresent() && (name.get().role() == PeerRole.SERVER || isOfMachine);
+    }
+
+    private static Optional<PeerName> name(@Nullable List<Certificate> chain)
+            throws SSLPeerUnverifiedException, CertificateParsingException {
+        if (chain == null || chain.isEmpty() || !(chain.get(0) instanceof X509Certificate holder)) {
+            throw new SSLPeerUnverifiedException("no certificate");
+        }
+        Collection<List<?>> names = holder.getSubjectAlternativeNames();
+        for (List<?> name : names == null ? List.<List<?>>of() : names) {
+            if (name.get(0) instanceof Integer kind && kind == SAN_URI && name.get(1) instanceof String uri) {
+                return Optional.of(PeerName.parse(uri)
+                        .orElseThrow(() -> new SSLPeerUnverifiedException("the certificate has a foreign name")));
+            }
+        }
+        return Optional.empty();
+    }
+}

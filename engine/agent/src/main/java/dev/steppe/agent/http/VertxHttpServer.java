@@ -1,0 +1,172 @@
+package dev.steppe.agent.http;
+
+import dev.steppe.access.Authorizer;
+import dev.steppe.access.Principal;
+import dev.steppe.agent.http.OpenConnections.Verdict;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Role;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.net.BindException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** An {@link HttpServer} of Vert.x. Its event loops read requests and write answers, and never compute one. */
+public final class VertxHttpServer implements HttpServer {
+    public static final String HOST = "127.0.0.1";
+    private static final int EVENT_LOOPS = 2;
+    /** Longer than the longest held read. */
+    private static final int IDLE_MAX_SECONDS = 600;
+
+    private static final int FORBIDDEN = 403;
+    private static final int TOO_MANY = 429;
+    private static final long CLOSE_WAIT_SECONDS = 10;
+    /** How long a refused connection may take to ask for something, and so to learn why. */
+    private static final long REFUSED_MAX_MS = 2_000;
+
+    private static final MemoryBudget REQUESTS = MemoryBudget.ofHeap();
+    private static final MemoryBudget RESPONSES = MemoryBudget.ofHeap();
+
+    private final io.vertx.core.http.HttpServer server;
+
+    private VertxHttpServer(io.vertx.core.http.HttpServer server) {
+        this.server = server;
+    }
+
+    /** The event loops; close it after the servers. */
+    public static Vertx loops() {
+        return Vertx.vertx(new VertxOptions()
+                .setEventLoopPoolSize(EVENT_LOOPS)
+                .setWorkerPoolSize(1)
+                .setInternalBlockingPoolSize(1)
+                .setFileSystemOptions(
+                        new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+    }
+
+    /** Closes the event loops. */
+    public static void close(Vertx loops) {
+        try {
+            loops.close().toCompletionStage().toCompletableFuture().get(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IllegalStateException("the HTTP server did not end", e);
+        }
+    }
+
+    /**
+     * Where a server listens, and how much memory its clients may take.
+     *
+     * @param port 0 stands for any free port
+     * @param requests bounds the requests that are being read or handled
+     * @param responses bounds the responses that are being sent
+     */
+    public record Binding(String host, int port, int bodyMaxBytes, MemoryBudget requests, MemoryBudget responses) {
+        /** With the budgets that all servers of the process share, as they share its heap. */
+        public Binding(String host, int port, int bodyMaxBytes) {
+            this(host, port, bodyMaxBytes, REQUESTS, RESPONSES);
+        }
+    }
+
+    /** Blocks until it listens. */
+    public static VertxHttpServer listen(
+            Vertx loops, Binding binding, @Nullable HttpTls tls, OpenConnections connections, Handler handler)
+            throws OperatingFault {
+        String host = binding.host();
+        int port = binding.port();
+        HttpServerOptions options = new HttpServerOptions()
+                .setHandle100ContinueAutomatically(true)
+                .setHttp2ClearTextEnabled(false)
+                .setIdleTimeout(IDLE_MAX_SECONDS);
+        if (tls != null) {
+            tls.secure(options);
+        }
+        Set<HttpConnection> refused = ConcurrentHashMap.newKeySet(); // look-up only
+        io.vertx.core.http.HttpServer server = loops.createHttpServer(options).requestHandler(request -> {
+            VertxExchange exchange = new VertxExchange(request, loops.getOrCreateContext(), binding.responses());
+            if (refused.contains(request.connection())) {
+                exchange.answerAndClose(TOO_MANY, connections.sentence() + ": close one, and try again");
+            } else if (tls == null || isAuthorized(request, exchange)) {
+                new VertxRequestReader(request, exchange, binding.requests(), binding.bodyMaxBytes(), handler).start();
+            } else {
+                exchange.answerAndClose(
+                        FORBIDDEN, "the certificate of a client may not use this API: use one of an operator");
+            }
+        });
+        server.connectionHandler(connection -> {
+            HeadMeter.attach(connection, binding.requests());
+            admit(loops, connection, connections, refused);
+        });
+        try {
+            server.listen(port, host.startsWith("[") ? host.substring(1, host.length() - 1) : host)
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get();
+            return new VertxHttpServer(server);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperatingFault("interrupted before the HTTP server listened", e);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause();
+            throw new OperatingFault(
+                    cause instanceof BindException || cause instanceof IOException
+                            ? "cannot listen on " + host + ":" + port + " (" + cause.getMessage()
+                                    + "): name another port"
+                            : "the HTTP server does not start: " + cause,
+                    e);
+        }
+    }
+
+    /**
+     * Every route is listed for operators; a client may only request the data that it takes over. Decided before the
+     * body is read, and before anything is passed on.
+     */
+    private static boolean isAuthorized(HttpServerRequest request, VertxExchange exchange) {
+        Principal principal = HttpTls.principal(request.connection());
+        if (principal != null && principal.kind() == Principal.Kind.NODE) {
+            exchange.sentBy(principal);
+            return ApiPaths.isSnapshotRequest(request.method().name(), request.uri());
+        }
+        return principal != null && Authorizer.isUnrestricted(principal, Role.OPERATOR);
+    }
+
+    private static void admit(
+            Vertx loops, HttpConnection connection, OpenConnections connections, Set<HttpConnection> refused) {
+        String address = String.valueOf(connection.remoteAddress().hostAddress());
+        Verdict verdict = connections.open(address);
+        connection.closeHandler(closed -> {
+            refused.remove(connection);
+            connections.close(address, verdict);
+        });
+        if (verdict == Verdict.REFUSED) {
+            refused.add(connection);
+            loops.setTimer(REFUSED_MAX_MS, late -> connection.close());
+        } else if (verdict == Verdict.CLOSED) {
+            connection.close();
+        }
+    }
+
+    /** New connections use {@code tls}; open ones go on. */
+    public void renew(HttpTls tls) throws OperatingFault {
+        HttpTls.await(server.updateSSLOptions(tls.ofServer(), true));
+    }
+
+    @Override
+    public int port() {
+        return server.actualPort();
+    }
+
+    @Override
+    public void close() {
+        server.close().toCompletionStage().toCompletableFuture().join();
+    }
+}

@@ -1,0 +1,138 @@
+package dev.steppe.agent.process;
+
+import dev.steppe.agent.config.AgentConfig;
+import dev.steppe.agent.routes.ApiOptions;
+import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.tls.CertificateWatch;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.server.ServerWorld;
+import dev.steppe.transport.tls.TlsConfig;
+import dev.steppe.transport.tls.TlsCredentials;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A server, a client, or both, behind the HTTP API. Started and closed by one thread. */
+public final class AgentProcess implements AutoCloseable {
+    private @Nullable ServerRole server;
+    private @Nullable ClientRole client;
+    private @Nullable ApiServer api;
+    private final List<TlsCredentials> credentials = new ArrayList<>();
+    private @Nullable AgentConfig config;
+    private String address = "";
+
+    private AgentProcess() {}
+
+    /** Starts what {@code config} asks for. Returns before the agent has found the other servers. */
+    public static AgentProcess start(AgentConfig config, ServerWorld world) throws OperatingFault {
+        AgentProcess agent = new AgentProcess();
+        try {
+            agent.open(config, world);
+            return agent;
+        } catch (OperatingFault | RuntimeException fault) {
+            agent.close();
+            throw fault;
+        }
+    }
+
+    private void open(AgentConfig started, ServerWorld world) throws OperatingFault {
+        config = started;
+        AgentDirectory.prepare(started.directory(), started.directory().resolve("server"));
+        TlsCredentials shared = credentials(started.tls(), world);
+        ServerRole ownServer =
+                started.server() == null ? null : ServerRole.open(started, started.server(), shared, world);
+        server = ownServer;
+        AgentConfig.Client clientConfig = started.client();
+        ClientRole ownClient = null;
+        if (clientConfig != null) {
+            TlsCredentials own = credentials(clientConfig.tls(), world);
+            ownClient = ClientRole.open(started, clientConfig, own == null ? shared : own, world);
+        }
+        client = ownClient;
+        List<MachineClient> machines = ownClient == null ? List.of() : List.of(ownClient.machine());
+        RegionAccess access =
+                ownServer != null ? ownServer.access(machines) : new ClientAccess(started.region(), machines.get(0));
+        ApiOptions options = new ApiOptions(
+                started.tls(),
+                CertificateWatch.of(certificates(started), world.wallClock()::time),
+                started.limits().httpMax(),
+                started.limits().httpPerAddressMax());
+        ApiServer opened = new ApiServer(List.of(access), world.wallClock()::time, options);
+        api = opened;
+        machines.forEach(
+                machine -> machine.session().disks().connect(source -> opened.snapshot(started.region(), source)));
+        address = opened.listen(
+                started.region(), started.http().host(), started.http().port());
+    }
+
+    /** Files whose certificates end one day. */
+    private static List<Path> certificates(AgentConfig config) {
+        Set<Path> files = new LinkedHashSet<>();
+        TlsConfig.Pem ofClient =
+                config.client() == null ? null : config.client().tls();
+        for (TlsConfig.Pem pem : Arrays.asList(config.tls(), ofClient)) {
+            if (pem != null) {
+                files.add(pem.authorities());
+                files.add(pem.chain());
+            }
+        }
+        return List.copyOf(files);
+    }
+
+    private @Nullable TlsCredentials credentials(TlsConfig.@Nullable Pem files, ServerWorld world)
+            throws OperatingFault {
+        if (files == null) {
+            return null;
+        }
+        TlsCredentials opened = TlsCredentials.open(files, world.wallClock());
+        credentials.add(opened);
+        return opened;
+    }
+
+    /**
+     * Reads the certificates again. Connections and tasks go on; new connections use the new certificates. What cannot
+     * be read stays as it was, and the fault names it.
+     */
+    public void renewCertificates() throws OperatingFault {
+        for (TlsCredentials one : credentials) {
+            one.reload();
+        }
+        if (api != null) {
+            api.renewCertificates();
+        }
+    }
+
+    /** Whether {@code fresh} differs in more than the log level, which is all that can change while the agent runs. */
+    public boolean needsRestart(AgentConfig fresh) {
+        return config != null && !fresh.with(config.logLevel()).equals(config);
+    }
+
+    /** The address of the API. */
+    public String address() {
+        return address;
+    }
+
+    /** Whether requests are taken: the region has a leader, and the servers know this machine. */
+    public boolean isReady() {
+        return (server == null || server.isReady()) && (client == null || client.isReady());
+    }
+
+    /** Ends the API, the client and the server, in this order. Tasks go on; a leader hands its leadership over. */
+    @Override
+    public void close() {
+        if (api != null) {
+            api.close();
+        }
+        if (client != null) {
+            client.close();
+        }
+        if (server != null) {
+            server.close();
+        }
+    }
+}

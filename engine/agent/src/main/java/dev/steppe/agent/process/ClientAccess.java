@@ -1,0 +1,75 @@
+package dev.steppe.agent.process;
+
+import dev.steppe.agent.state.NodeClient;
+import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.variable.VariableCipher;
+import dev.steppe.api.DryRun;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** A region of which only a client runs in this process: it knows its own allocations, and no state. Any thread. */
+record ClientAccess(String region, MachineClient machine, StateView view) implements RegionAccess {
+    ClientAccess(String region, MachineClient machine) {
+        this(region, machine, new StateStore().view());
+    }
+
+    @Override
+    public boolean isServer() {
+        return false;
+    }
+
+    @Override
+    public boolean isReady() {
+        return machine.session().isRegistered();
+    }
+
+    @Override
+    public void onViews(Consumer<StateView> listener) {
+        // There are none.
+    }
+
+    @Override
+    public void ask(LongFunction<Ask> ask, Consumer<Answer> answered) {
+        answered.accept(new GatewayMessage.Busy(0));
+    }
+
+    @Override
+    public VariableCipher variables() {
+        throw new UnsupportedOperationException("a client has no keys");
+    }
+
+    @Override
+    public DryRun explain(Job job) {
+        throw new UnsupportedOperationException("a client plans nothing");
+    }
+
+    @Override
+    public List<NodeClient> clients() {
+        return List.of(machine);
+    }
+
+    @Override
+    public @Nullable NodeClient client(String nodeId) {
+        return machine.runtime().node().id().equals(nodeId) ? machine : null;
+    }
+
+    @Override
+    public @Nullable NodeClient clientOf(AllocationId id) {
+        return machine.latest(id) == null ? null : machine;
+    }
+
+    @Override
+    public RaftStatus status() {
+        throw new UnsupportedOperationException("a client has no log");
+    }
+}

@@ -1,0 +1,147 @@
+package dev.steppe.agent.process;
+
+import dev.steppe.agent.config.AgentConfig;
+import dev.steppe.agent.config.HostAddress;
+import dev.steppe.agent.state.NodeClient;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.client.ClientConfig;
+import dev.steppe.client.link.GatewayClient;
+import dev.steppe.client.session.ClientIdentity;
+import dev.steppe.client.session.ClientSession;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Node;
+import dev.steppe.runtime.AgentHost;
+import dev.steppe.runtime.IdleChoice;
+import dev.steppe.runtime.ThreadLayout;
+import dev.steppe.server.ServerWorld;
+import dev.steppe.transport.PeerIdentity;
+import dev.steppe.transport.PeerRole;
+import dev.steppe.transport.tcp.TcpConfig;
+import dev.steppe.transport.tcp.TcpLoops;
+import dev.steppe.transport.tcp.TcpTransport;
+import dev.steppe.transport.tls.TlsCredentials;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The client of an agent, with its connections. Closing it leaves the tasks running. */
+final class ClientRole implements AutoCloseable {
+    private static final long PATIENCE_MS = 30_000;
+
+    private final MachineClient machine;
+    private final TcpLoops loops;
+    private final AgentHost host;
+
+    private ClientRole(MachineClient machine, TcpLoops loops, AgentHost host) {
+        this.machine = machine;
+        this.loops = loops;
+        this.host = host;
+    }
+
+    /** Finds the tasks of an earlier client again, and begins to look for the servers. */
+    static ClientRole open(
+            AgentConfig config, AgentConfig.Client own, @Nullable TlsCredentials credentials, ServerWorld world)
+            throws OperatingFault {
+        Path directory = config.directory().resolve("client");
+        AgentDirectory.admitTasks(directory);
+        TcpLoops loops = new TcpLoops("client", world.clock(), world.entropy().get(), world.haltSwitch());
+        try {
+            String nodeId = ClientIdentity.in(directory);
+            long instance = ClientIdentity.instance(directory);
+            PeerIdentity self = new PeerIdentity(
+                    ServerRole.FEDERATION_ID,
+                    config.region(),
+                    PeerRole.CLIENT,
+                    memberId(nodeId, credentials),
+                    instance, // A clone is no later incarnation: it must not end the links of the original.
+                    world.wallClock().time());
+            TcpConfig secured = TcpConfig.defaults("forward");
+            TcpTransport transport = new TcpTransport(
+                    loops,
+                    self,
+                    credentials == null ? secured.withPlaintextLoopback() : secured,
+                    credentials,
+                    new RefusalLog());
+            KnownServers known = new KnownServers(directory.resolve("servers"));
+            GatewayClient servers = GatewayClient.of(
+                    "client", known.with(own.servers()), transport, world.clock(), PATIENCE_MS, known::keep);
+            ClientSession session = new ClientSession(servers, world.clock(), System.err::println);
+            MachineClient machine = MachineClient.open(
+                    new ClientConfig(
+                            directory,
+                            config.region(),
+                            own.drivers(),
+                            volumes(own),
+                            own.reserved(),
+                            world.clock(),
+                            world.wallClock(),
+                            own.settings()),
+                    declared(nodeId, instance, credentials, config, own),
+                    session);
+            AgentHost host = AgentHost.start(
+                    "client", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), List.of(servers, session));
+            return new ClientRole(machine, loops, host);
+        } catch (OperatingFault | RuntimeException fault) {
+            loops.close();
+            throw fault;
+        }
+    }
+
+    private static SortedMap<String, ClientConfig.Volume> volumes(AgentConfig.Client own) {
+        SortedMap<String, ClientConfig.Volume> volumes = new TreeMap<>();
+        own.volumes()
+                .forEach((name, volume) ->
+                        volumes.put(name, new ClientConfig.Volume(volume.path(), volume.isReadOnly())));
+        return volumes;
+    }
+
+    /** As the certificate says; otherwise a number that follows from the id of the machine. */
+    private static long memberId(String nodeId, @Nullable TlsCredentials credentials) {
+        return credentials == null
+                ? Math.max(1, UUID.fromString(nodeId).getMostSignificantBits() & Long.MAX_VALUE)
+                : credentials.current().ownName().memberId();
+    }
+
+    private static Node declared(
+            String nodeId,
+            long instance,
+            @Nullable TlsCredentials credentials,
+            AgentConfig config,
+            AgentConfig.Client own) {
+        HostAddress http = config.advertisedHttp();
+        TreeMap<String, String> attributes = new TreeMap<>();
+        attributes.put(NodeClient.ADDRESS_ATTRIBUTE, http.toString());
+        attributes.put(Node.INSTANCE_ATTRIBUTE, Long.toHexString(instance));
+        if (credentials != null) {
+            attributes.put(Node.CLIENT_ATTRIBUTE, Long.toString(memberId(nodeId, credentials)));
+        }
+        Node plain = Node.of(nodeId, config.datacenter(), new Resources(0, 0, 0));
+        return plain.toBuilder()
+                .name(config.name())
+                .nodeClass(own.nodeClass())
+                .nodePool(own.nodePool())
+                .meta(new TreeMap<>(own.meta()))
+                .attributes(attributes)
+                .equipment(plain.equipment().toBuilder().ports(own.ports()).build())
+                .build();
+    }
+
+    MachineClient machine() {
+        return machine;
+    }
+
+    /** Whether the servers know this machine. */
+    boolean isReady() {
+        return machine.session().isRegistered();
+    }
+
+    @Override
+    public void close() {
+        machine.close();
+        host.close();
+        loops.close();
+    }
+}

@@ -1,0 +1,124 @@
+package dev.steppe.agent.process;
+
+import dev.steppe.agent.state.NodeClient;
+import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.variable.VariableCipher;
+import dev.steppe.agent.variable.VariableKeys;
+import dev.steppe.api.DryRun;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.server.RegionServer;
+import dev.steppe.state.StateView;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** A region of which one server runs in this process. Any thread. */
+public final class ServerAccess implements RegionAccess {
+    private final String region;
+    private final RegionServer server;
+    private final Consumer<Consumer<StateView>> views;
+    private final List<? extends NodeClient> clients;
+    private final Places places;
+    private final VariableCipher variables;
+
+    /**
+     * Access through {@code server}.
+     *
+     * @param views registers who receives what the server applies
+     * @param clients of this process; may still grow
+     * @param places of this agent and of other regions
+     * @param variableKeys the keys of the region's variables
+     */
+    public ServerAccess(
+            String region,
+            RegionServer server,
+            Consumer<Consumer<StateView>> views,
+            List<? extends NodeClient> clients,
+            Places places,
+            VariableKeys variableKeys) {
+        this.region = region;
+        this.server = server;
+        this.views = views;
+        this.clients = clients;
+        this.places = places;
+        variables = new VariableCipher(variableKeys);
+    }
+
+    @Override
+    public VariableCipher variables() {
+        return variables;
+    }
+
+    @Override
+    public List<NodeClient> clients() {
+        return List.copyOf(clients);
+    }
+
+    @Override
+    public Places places() {
+        return places;
+    }
+
+    @Override
+    public String region() {
+        return region;
+    }
+
+    @Override
+    public StateView view() {
+        return server.view();
+    }
+
+    @Override
+    public void onViews(Consumer<StateView> listener) {
+        views.accept(listener);
+    }
+
+    @Override
+    public void ask(LongFunction<Ask> ask, Consumer<Answer> answered) {
+        CompletableFuture<Void> unused = server.request(ask).thenAccept(answered);
+    }
+
+    @Override
+    public DryRun explain(Job job) {
+        return server.explain(job);
+    }
+
+    @Override
+    public QueueStatus queue() {
+        return server.queue();
+    }
+
+    @Override
+    public Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
+        return server.waiting(job);
+    }
+
+    @Override
+    public @Nullable NodeClient client(String nodeId) {
+        for (NodeClient client : clients) {
+            if (client.runtime().node().id().equals(nodeId)) {
+                return client;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public int planners() {
+        return server.plannerCount();
+    }
+
+    @Override
+    public RaftStatus status() {
+        return server.status();
+    }
+}

@@ -1,0 +1,19 @@
+package dev.steppe.agent.routes;
+
+import dev.steppe.agent.tls.CertificateWatch;
+import dev.steppe.transport.tls.TlsConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the API is reached.
+ *
+ * @param tls null for plaintext on loopback addresses
+ * @param certificates all certificates of the agent, whose ends the API tells
+ * @param connectionsMax connections at a time; more are refused
+ * @param connectionsPerAddressMax the same from one address
+ */
+public record ApiOptions(
+        TlsConfig.@Nullable Pem tls, CertificateWatch certificates, int connectionsMax, int connectionsPerAddressMax) {
+    /** Plaintext, with 20,000 connections, half of them from one address. */
+    public static final ApiOptions DEFAULT = new ApiOptions(null, CertificateWatch.NONE, 20_000, 10_000);
+}

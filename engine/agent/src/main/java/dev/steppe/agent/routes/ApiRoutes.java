@@ -1,0 +1,90 @@
+package dev.steppe.agent.routes;
+
+import dev.steppe.agent.http.ApiPaths;
+import dev.steppe.agent.routing.OpenApi;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.RouteTable;
+import dev.steppe.agent.state.Regions;
+import dev.steppe.agent.tls.CertificateWatch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+
+/** All routes of the API. */
+final class ApiRoutes {
+    private static final Set<String> OF_AGENT =
+            Set.of("/v1/agent/health", "/v1/metrics", "/v1/openapi.json", ApiPaths.MONITOR);
+
+    private ApiRoutes() {}
+
+    /** Whether the route is about the agent itself, so that a client answers as well. */
+    static boolean isOfAgent(Route route) {
+        return OF_AGENT.contains(route.path());
+    }
+
+    /**
+     * The routes over {@code regions}; {@code executor} is that of their feeds, and {@code files} reads those of tasks.
+     */
+    static RouteTable table(
+            Regions regions,
+            ScheduledExecutorService executor,
+            ScheduledExecutorService files,
+            LongSupplier wallClock,
+            CertificateWatch certificates) {
+        Map<String, EventStreams> streams = new HashMap<>();
+        for (String name : regions.names()) {
+            EventStreams ofRegion = new EventStreams(regions.named(name), executor);
+            ofRegion.start();
+            streams.put(name, ofRegion);
+        }
+        List<Route> routes = new ArrayList<>();
+        routes.addAll(JobReads.routes());
+        routes.addAll(new JobWrites(wallClock).routes());
+        routes.add(ParseRoute.route());
+        routes.addAll(DeploymentRoutes.routes());
+        routes.addAll(new RolloutRoutes(wallClock).routes());
+        routes.addAll(EvaluationRoutes.routes());
+        routes.addAll(QueueRoutes.routes());
+        routes.addAll(AllocationRoutes.routes());
+        routes.addAll(new TaskRoutes(files).routes());
+        routes.addAll(new FileRoutes(files).routes());
+        routes.addAll(new DiskRoutes().routes());
+        routes.addAll(new ExecRoute().routes());
+        routes.addAll(NodeRoutes.routes());
+        routes.addAll(NodeMetaRoutes.routes());
+        routes.addAll(UsageRoutes.routes());
+        routes.addAll(NodePoolRoutes.routes());
+        routes.addAll(NamespaceRoutes.routes());
+        routes.addAll(QuotaRoutes.routes());
+        routes.addAll(VolumeRoutes.routes());
+        routes.addAll(VolumeDirectories.routes());
+        routes.addAll(SearchRoutes.routes());
+        routes.add(FuzzySearch.route());
+        routes.addAll(new ServerRoutes(new HealthRoute(regions, certificates, executor)).routes());
+        routes.add(new MonitorRoute(executor).route());
+        routes.addAll(OperatorRoutes.routes());
+        routes.addAll(new VariableRoutes(wallClock).routes());
+        routes.addAll(new ScalingRoutes(wallClock).routes());
+        routes.add(SubmissionRoutes.route());
+        routes.addAll(new SnapshotRoutes(wallClock).routes());
+        routes.add(new MetricsRoute(wallClock, certificates).route());
+        routes.add(new Route(
+                "GET",
+                "/v1/event/stream",
+                "follows changes, one line of JSON for each log entry",
+                List.of("topic", "index"),
+                "EventLine",
+                new Route.Streaming((call, exchange) -> Objects.requireNonNull(
+                                streams.get(call.region().name()))
+                        .subscribe(call, exchange))));
+        OpenApi openApi = new OpenApi(routes);
+        routes.add(openApi.route());
+        routes.addAll(UnservedRoutes.routes());
+        return new RouteTable(routes);
+    }
+}

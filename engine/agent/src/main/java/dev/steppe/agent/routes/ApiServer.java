@@ -1,0 +1,302 @@
+package dev.steppe.agent.routes;
+
+import dev.steppe.agent.http.ApiPaths;
+import dev.steppe.agent.http.HttpForwarder;
+import dev.steppe.agent.http.HttpServer;
+import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.HttpServer.Request;
+import dev.steppe.agent.http.HttpTls;
+import dev.steppe.agent.http.LoopbackGuard;
+import dev.steppe.agent.http.MemoryBudget;
+import dev.steppe.agent.http.OpenConnections;
+import dev.steppe.agent.http.Query;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.http.ServedElsewhere;
+import dev.steppe.agent.http.VertxHttpServer;
+import dev.steppe.agent.routing.Answers;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.InputCheck;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Endpoint;
+import dev.steppe.agent.routing.RouteTable;
+import dev.steppe.agent.routing.StateReads;
+import dev.steppe.agent.state.FeedExecutor;
+import dev.steppe.agent.state.HeldReads;
+import dev.steppe.agent.state.ReadBarrier;
+import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.state.RegionFeed;
+import dev.steppe.agent.state.Regions;
+import dev.steppe.agent.state.ServerAddresses;
+import dev.steppe.agent.state.SharedAnswers;
+import dev.steppe.agent.tls.CertificateWatch;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.download.ResponseStream;
+import dev.steppe.gateway.Predecessor;
+import dev.steppe.jobspec.JobRequest;
+import dev.steppe.jobspec.PublicIds;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.runtime.NamedThreads;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The HTTP API of the regions of one process, each on a port of its own; every port reaches every region. Requests
+ * about tasks on other machines, and those for regions elsewhere, are passed on. Requests are read by event loops and
+ * answered by a few workers. Job files, large bodies and the files of tasks have threads of their own, so that they
+ * hold up nothing else. Thread-safe.
+ */
+public final class ApiServer implements AutoCloseable {
+    private static final int WORKERS = 2;
+    /** Requests that may wait for a worker. */
+    private static final int QUEUE_MAX = 10_000;
+
+    /** The same for the thread of job files, and for that of large bodies. */
+    private static final int SLOW_QUEUE_MAX = 256;
+
+    private static final int FILE_THREADS = 4;
+    private static final int HELD_MAX = 20_000;
+    private static final long CERTIFICATE_CHECK_SECONDS = TimeUnit.HOURS.toSeconds(12);
+    private static final int FORBIDDEN = 403;
+
+    private static final int WRONG_METHOD = 405;
+    private static final int NOT_SERVED = 501;
+    private static final int UNAVAILABLE = 503;
+
+    private final FeedExecutor feeds = new FeedExecutor();
+    private final FeedExecutor files = new FeedExecutor("api-files", FILE_THREADS);
+    private final ThreadPoolExecutor workers = pool("api", WORKERS, QUEUE_MAX);
+    private final ThreadPoolExecutor jobFiles = pool("api-hcl", 1, SLOW_QUEUE_MAX);
+    private final ThreadPoolExecutor largeBodies = pool("api-large", 1, SLOW_QUEUE_MAX);
+    private final Vertx loops = VertxHttpServer.loops();
+    private final @Nullable HttpTls tls;
+    private final HttpForwarder forwarder;
+    private final StateReads reads;
+    private final Regions regions;
+    private final RouteTable routes;
+    private final OpenConnections connections;
+    private final CertificateWatch certificates;
+    private final Map<String, VertxHttpServer> servers = new TreeMap<>();
+
+    /** Follows the regions; nothing listens yet. {@code wallClock} in Unix milliseconds. */
+    public ApiServer(List<RegionAccess> accesses, LongSupplier wallClock) {
+        this(accesses, wallClock, ApiOptions.DEFAULT);
+    }
+
+    /** The same with limits, and with TLS: everybody needs a certificate of the cluster's authorities then. */
+    public ApiServer(List<RegionAccess> accesses, LongSupplier wallClock, ApiOptions options) {
+        tls = options.tls() == null ? null : new HttpTls(options.tls());
+        certificates = options.certificates();
+        connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
+        forwarder = new HttpForwarder(loops, tls);
+        reads = new StateReads(forwarder, (exchanges, work) -> compute(workers, exchanges, work));
+        AtomicInteger freeReads = new AtomicInteger(HELD_MAX);
+        List<Region> followed = new ArrayList<>();
+        for (RegionAccess access : accesses) {
+            HeldReads heldReads = new HeldReads(feeds, freeReads, reads::wake);
+            RegionFeed feed = new RegionFeed(access, feeds, wallClock, heldReads);
+            access.onViews(feed::onView);
+            followed.add(
+                    new Region(access, feed, new ReadBarrier(access, feed), heldReads, new SharedAnswers(), workers));
+        }
+        regions = new Regions(followed, forwarder, tls != null);
+        for (Region region : followed) {
+            if (region.access().isServer()) {
+                repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
+            }
+        }
+        routes = ApiRoutes.table(regions, feeds, files, wallClock, certificates);
+        repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
+    }
+
+    private static ThreadPoolExecutor pool(String name, int threadCount, int queueMax) {
+        return new ThreadPoolExecutor(
+                threadCount,
+                threadCount,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(queueMax),
+                new NamedThreads(name, HaltSwitch.log()));
+    }
+
+    private void repeat(Runnable task, long periodSeconds) {
+        ScheduledFuture<?> unused = feeds.scheduleWithFixedDelay(task, 0, periodSeconds, TimeUnit.SECONDS);
+    }
+
+    private void warn() {
+        for (String warning : certificates.warnings()) {
+            System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, "{0}", warning);
+        }
+    }
+
+    /** Reads the certificates again, for new connections; open ones go on. */
+    public void renewCertificates() throws OperatingFault {
+        if (tls != null) {
+            certificates.read();
+            forwarder.renew(tls);
+            for (VertxHttpServer server : servers.values()) {
+                server.renew(tls);
+            }
+            feeds.execute(this::warn);
+        }
+    }
+
+    /** Serves {@code region} on the port, or on any free one if that is 0. Returns the address, without a path. */
+    public String listen(String region, int port) throws OperatingFault {
+        return listen(region, VertxHttpServer.HOST, port);
+    }
+
+    /** The same on another address of this machine; beyond loopback only with TLS. */
+    public String listen(String region, String host, int port) throws OperatingFault {
+        Region own = regions.named(region);
+        VertxHttpServer server = VertxHttpServer.listen(
+                loops,
+                new VertxHttpServer.Binding(host, port, JobRequest.BODY_MAX_BYTES),
+                tls,
+                connections,
+                (request, exchange) -> {
+                    Answer known = isAllowed(request) ? StateReads.known(own, request) : null;
+                    if (known == null) {
+                        if (workers.getQueue().size() > WORKERS) {
+                            own.answers().onBacklog(System.nanoTime());
+                        }
+                        compute(executorFor(request), List.of(exchange), () -> handle(own, request, exchange));
+                    } else {
+                        exchange.answer(known);
+                    }
+                });
+        servers.put(region, server);
+        return (tls == null ? "http://" : "https://") + host + ":" + server.port();
+    }
+
+    /** Requests the data of an ended allocation from the agent of its node. Blocks. */
+    public ResponseStream snapshot(String region, Predecessor source) throws IOException {
+        return forwarder.download(source.address(), ApiPaths.snapshotPath(new PublicIds(region).text(source.id())));
+    }
+
+    /** Ends every connection, held read and thread. */
+    @Override
+    public void close() {
+        servers.values().forEach(HttpServer::close);
+        VertxHttpServer.close(loops);
+        List.of(workers, jobFiles, largeBodies, files, feeds).forEach(ThreadPoolExecutor::shutdownNow);
+    }
+
+    private Executor executorFor(Request request) {
+        int bodyBytes = request.body().bytes().length;
+        if (bodyBytes > 0 && RouteTable.spells(request.path(), ParseRoute.PATH)) {
+            return jobFiles;
+        }
+        return bodyBytes > MemoryBudget.SMALL_MAX_BYTES ? largeBodies : workers;
+    }
+
+    /** Computes answers on {@code executor}, or refuses the requests if too many wait. */
+    private static void compute(Executor executor, List<Exchange> exchanges, Runnable work) {
+        try {
+            executor.execute(work);
+        } catch (RejectedExecutionException full) {
+            Answer refusal = Answer.text(UNAVAILABLE, "the server is busy: try again");
+            exchanges.forEach(one -> one.answer(refusal));
+        }
+    }
+
+    private boolean isAllowed(Request request) {
+        return tls == null ? LoopbackGuard.isAllowed(request) : request.origin() == null;
+    }
+
+    private void handle(Region own, Request request, Exchange exchange) {
+        try {
+            if (!isAllowed(request)) {
+                throw new RequestRefused(
+                        FORBIDDEN,
+                        tls == null
+                                ? "only programs on this machine may use this address"
+                                : "web pages may not use this address");
+            }
+            RouteTable.Match match = routes.find(request.method(), request.path());
+            Route route = match.route();
+            if (route == null) {
+                exchange.answer(
+                        match.isKnown()
+                                ? Answer.text(WRONG_METHOD, "Invalid method")
+                                : UnservedRoutes.response(request.path()));
+                return;
+            }
+            if (route.endpoint() instanceof Route.Unserved) {
+                exchange.answer(UnservedRoutes.response(route));
+                return;
+            }
+            InputCheck.Passed passed =
+                    InputCheck.of(route, match.parameters(), Query.of(request.query()), request.body());
+            Query query = passed.query();
+            String region = query.text("region");
+            String address = regions.remoteAddress(region);
+            if (!address.isEmpty()) {
+                forwarder.forward(address, request, exchange);
+                return;
+            }
+            Call call = new Call(
+                    region.isEmpty() ? own : regions.named(region),
+                    regions,
+                    match.parameters(),
+                    query,
+                    request.body(),
+                    route.inputs(),
+                    passed.options());
+            boolean isOfTask = route.path().startsWith(ApiPaths.CLIENT);
+            if (!isOfTask
+                    && !ApiRoutes.isOfAgent(route)
+                    && !route.path().equals(ExecRoute.ACTION_PATH)
+                    && !call.region().access().isServer()) {
+                throw new RequestRefused(NOT_SERVED, "this agent is a client: send the request to a server");
+            }
+            address = isOfTask
+                    ? TaskRoutes.remoteAddress(call)
+                    : route.path().equals(ApiPaths.MONITOR) ? MonitorRoute.remoteAddress(call) : "";
+            if (address.isEmpty()) {
+                answer(route.endpoint(), call, passed.warnings(), request, exchange);
+            } else {
+                forwarder.forward(address, request, exchange);
+            }
+        } catch (ServedElsewhere elsewhere) {
+            forwarder.forward(elsewhere.address(), request, exchange);
+        } catch (RuntimeException | StackOverflowError fault) {
+            exchange.answer(Answers.refusal(fault));
+        }
+    }
+
+    private void answer(Endpoint endpoint, Call call, List<String> warnings, Request request, Exchange exchange) {
+        if (endpoint instanceof Route.Read read) {
+            reads.answer(read, call, request, exchange);
+        } else if (endpoint instanceof Route.Report report) {
+            exchange.answer(Answers.json(Answers.OK, report.report().apply(call), call.query(), Map.of()));
+        } else if (endpoint instanceof Route.Whole whole) {
+            exchange.answer(whole.answer().apply(call));
+        } else if (endpoint instanceof Route.Later later) {
+            later.answer()
+                    .apply(call)
+                    .whenComplete((answer, fault) -> exchange.answer(fault == null ? answer : Answers.refusal(fault)));
+        } else if (endpoint instanceof Route.Write write) {
+            write.write()
+                    .apply(call)
+                    .whenComplete((written, fault) -> exchange.answer(
+                            fault == null ? Answers.written(written, call.query(), warnings) : Answers.refusal(fault)));
+        } else if (endpoint instanceof Route.Streaming streaming) {
+            streaming.start().begin(call, exchange);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.AllocationWriter;
+import dev.steppe.agent.api.DeploymentWriter;
+import dev.steppe.agent.api.IdPrefix;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.JsonList;
+import dev.steppe.agent.routing.Listing;
+import dev.steppe.agent.routing.Prefixes;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.RefusalResponses.Operation;
+import dev.steppe.agent.state.Region.Done;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportAllocations;
+import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.state.StateContent;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Routes of deployments. */
+final class DeploymentRoutes {
+    private static final int ERROR = 500;
+    private static final String NO_DEPLOYMENT = "deployment not found";
+
+    private DeploymentRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.read("/v1/deployments", "lists deployments", "Deployment[]", DeploymentRoutes::list)
+                        .shared()
+                        .with("prefix", "filter", "per_page", "next_token", "reverse"),
+                Route.read("/v1/deployment/{id}", "shows a deployment", "Deployment", DeploymentRoutes::show)
+                        .shared(),
+                Route.read(
+                                "/v1/deployment/allocations/{id}",
+                                "lists what a deployment placed",
+                                "AllocationStub[]",
+                                DeploymentRoutes::allocations)
+                        .shared(),
+                change("fail", "fails a deployment", DeploymentRoutes::fail),
+                change("pause", "pauses a deployment, or resumes it", DeploymentRoutes::pause)
+                        .reading(Field.flag("Pause")),
+                change("promote", "promotes canaries", DeploymentRoutes::promote)
+                        .reading(Field.flag("All"), Field.list("Groups"), Field.computed("PromotedAt")),
+                change("unblock", "ends the wait for other regions", DeploymentRoutes::unblock),
+                change("allocation-health", "sets the health of allocations", DeploymentRoutes::setHealth)
+                        .reading(Field.list("HealthyAllocationIDs"), Field.list("UnhealthyAllocationIDs")));
+    }
+
+    private static Route change(String verb, String summary, Function<Call, CompletionStage<Written>> write) {
+        return Route.write("PUT", "/v1/deployment/" + verb + "/{id}", summary, "DeploymentWritten", write)
+                .reading(Field.ofPath("DeploymentID", "id"));
+    }
+
+    private static Found list(Call call, RegionState state) {
+        IdPrefix prefix = Prefixes.of(call);
+        return Found.list(
+                state,
+                () -> {
+                    String namespace = call.query().namespace();
+                    List<Deployment> rows = new ArrayList<>();
+                    StateContent content = state.view().content();
+                    for (int at = content.deploymentFrom(0);
+                            at != StateContent.NONE;
+                            at = content.deploymentFrom(at + 1)) {
+                        Deployment row = content.deploymentAt(at);
+                        boolean isNamed = namespace.equals("*")
+                                || namespace.equals(row.job().namespace());
+                        if (isNamed && prefix.matchesDeployment(row.id())) {
+                            rows.add(row);
+                        }
+                    }
+                    DeploymentWriter writer = new DeploymentWriter(state.rows());
+                    return Listing.<Deployment>of("Deployment", row -> Listing.place(row.id()), writer::deployment)
+                            .write(rows.stream(), call.query());
+                },
+                Table.DEPLOYMENTS);
+    }
+
+    private static Found show(Call call, RegionState state) {
+        Deployment row = state.view().deployment(state.rows().ids().deployment(call.path("id")));
+        return row == null
+                ? Found.nothing(state, Table.DEPLOYMENTS, NO_DEPLOYMENT)
+                : Found.ofJob(row.job(), row.modifyIndex(), () -> new DeploymentWriter(state.rows()).deployment(row));
+    }
+
+    private static Found allocations(Call call, RegionState state) {
+        long id = state.rows().ids().deployment(call.path("id"));
+        Deployment deployment = state.view().deployment(id);
+        return Found.of(
+                state,
+                () -> {
+                    AllocationWriter writer = new AllocationWriter(state.rows());
+                    List<Allocation> rows =
+                            deployment == null ? List.of() : state.view().allocationsOfJob(deployment.job());
+                    return JsonList.of(
+                            rows.stream()
+                                    .filter(row -> row.origin().deploymentId() == id)
+                                    .map(writer::stub),
+                            call.query());
+                },
+                Table.ALLOCATIONS);
+    }
+
+    private static Deployment existing(Call call) {
+        RegionState state = call.region().feed().state();
+        Deployment row = state.view().deployment(state.rows().ids().deployment(call.path("id")));
+        if (row == null) {
+            throw new RequestRefused(ERROR, NO_DEPLOYMENT);
+        }
+        return row;
+    }
+
+    private static Deployment open(Call call, Operation operation) {
+        Deployment row = existing(call);
+        if (row.status().isTerminal()) {
+            Refusal refusal = Refusal.of(
+                    RefusalCode.DEPLOYMENT_TERMINAL, row.id(), row.status().text());
+            throw call.region().refused(refusal, operation);
+        }
+        return row;
+    }
+
+    private static CompletionStage<Written> written(Call call, Deployment before, CompletionStage<Done> done) {
+        return done.thenApply(outcome -> {
+            StateView view = outcome.state().view();
+            long evaluation = outcome.evaluationOf(before.job());
+            Deployment after = view.deployment(before.id());
+            JobVersion job = view.job(before.job());
+            long index = Math.max(1, outcome.index());
+            Long revertedTo = null;
+            if (job != null
+                    && job.version() > before.version().jobVersion()
+                    && job.indexes().jobModifyIndex() == outcome.index()) {
+                revertedTo = job.specVersion();
+            }
+            ObjectNode node = JsonNodeFactory.instance.objectNode();
+            node.put("EvalID", call.region().ids().evaluationText(evaluation));
+            node.put("EvalCreateIndex", Evaluation.indexOf(evaluation));
+            node.put("DeploymentModifyIndex", after == null ? index : after.modifyIndex());
+            node.put("RevertedJobVersion", revertedTo);
+            node.put("Index", index);
+            return new Written(index, node);
+        });
+    }
+
+    private static CompletionStage<Written> steer(Call call, Deployment row, RolloutVerb verb) {
+        List<Deployment> all = call.region().feed().state().view().deploymentsOfJob(row.job());
+        boolean hasNewer = all.stream()
+                .anyMatch(other -> other.id() > row.id() && !other.status().isTerminal());
+        if (hasNewer) {
+            throw new RequestRefused(
+                    ERROR, "a newer deployment of job " + row.job().id() + " is open: name that one");
+        }
+        return written(call, row, call.region().ask(requestId -> new GatewayMessage.Steer(requestId, row.job(), verb)));
+    }
+
+    private static CompletionStage<Written> fail(Call call) {
+        return steer(call, open(call, Operation.FAIL), RolloutVerb.FAIL);
+    }
+
+    private static CompletionStage<Written> unblock(Call call) {
+        Deployment row = open(call, Operation.UNBLOCK);
+        boolean isWaiting = row.status() == DeploymentStatus.BLOCKED || row.status() == DeploymentStatus.UNBLOCKING;
+        if (isWaiting) {
+            return steer(call, row, RolloutVerb.UNBLOCK);
+        }
+        RegionState state = call.region().feed().state();
+        return written(call, row, CompletableFuture.completedFuture(new Done(0, -1, state))); // Nothing to do.
+    }
+
+    private static CompletionStage<Written> pause(Call call) {
+        boolean isPaused = call.json().path("Pause").asBoolean();
+        Deployment row = open(call, isPaused ? Operation.PAUSE : Operation.RESUME);
+        return written(call, row, call.region().propose(new Command.PauseDeployment(row.id(), isPaused)));
+    }
+
+    private static CompletionStage<Written> promote(Call call) {
+        Deployment row = open(call, Operation.PROMOTE);
+        List<String> groups = new ArrayList<>();
+        JsonNode body = call.optionalJson();
+        if (!body.path("All").asBoolean()) {
+            body.path("Groups").forEach(one -> groups.add(one.asText()));
+        }
+        return written(call, row, call.region().propose(new Command.PromoteDeployment(row.id(), groups)));
+    }
+
+    private static CompletionStage<Written> setHealth(Call call) {
+        Deployment row = open(call, Operation.SET_HEALTH);
+        JsonNode body = call.json();
+        RegionState state = call.region().feed().state();
+        CompletionStage<Done> done = CompletableFuture.completedFuture(new Done(0, -1, state));
+        for (Health health : List.of(Health.HEALTHY, Health.UNHEALTHY)) {
+            String member = health == Health.HEALTHY ? "HealthyAllocationIDs" : "UnhealthyAllocationIDs";
+            for (JsonNode text : body.path(member)) {
+                AllocationId id = state.rows().ids().allocation(text.asText());
+                Allocation allocation = id == null ? null : state.view().allocation(id);
+                if (allocation == null || allocation.origin().deploymentId() != row.id()) {
+                    throw new RequestRefused(ERROR, "unknown alloc \"" + text.asText() + "\"");
+                }
+                Report report = new Report(allocation.id(), allocation.status().client(), health);
+                Command command = new ReportAllocations(allocation.nodeId(), List.of(report));
+                done = done.thenCompose(before -> call.region().propose(command));
+            }
+        }
+        return written(call, row, done);
+    }
+}

@@ -1,0 +1,189 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.AllocationWriter;
+import dev.steppe.agent.api.EvaluationLinks;
+import dev.steppe.agent.api.EvaluationWriter;
+import dev.steppe.agent.api.IdPrefix;
+import dev.steppe.agent.filter.Filter;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.JsonList;
+import dev.steppe.agent.routing.Listing;
+import dev.steppe.agent.routing.Prefixes;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.RefusalResponses.Operation;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateContent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/** Routes of evaluations. */
+final class EvaluationRoutes {
+    private static final int BAD_REQUEST = 400;
+    /** Evaluations that one request deletes by a filter; clients repeat it until none is left. */
+    private static final int DELETED_MAX = 1_000;
+
+    private EvaluationRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.read("/v1/evaluations", "lists evaluations", "Evaluation[]", EvaluationRoutes::list)
+                        .shared()
+                        .with("prefix", "job", "status", "filter", "per_page", "next_token", "reverse"),
+                Route.write(
+                                "DELETE",
+                                "/v1/evaluations",
+                                "deletes evaluations while planning is paused",
+                                "EvaluationsDeleted",
+                                EvaluationRoutes::delete)
+                        .reading(Field.list("EvalIDs"), Field.text("Filter")),
+                Route.read("/v1/evaluations/count", "counts evaluations", "EvaluationCount", EvaluationRoutes::count)
+                        .shared()
+                        .with("prefix", "job", "status", "filter"),
+                Route.read("/v1/evaluation/{id}", "shows an evaluation", "Evaluation", EvaluationRoutes::show)
+                        .shared()
+                        .with("related"),
+                Route.read(
+                                "/v1/evaluation/{id}/allocations",
+                                "lists what an evaluation placed",
+                                "AllocationStub[]",
+                                EvaluationRoutes::allocations)
+                        .shared());
+    }
+
+    private static List<Evaluation> named(Call call, RegionState state) {
+        IdPrefix prefix = Prefixes.of(call);
+        String namespace = call.query().namespace();
+        String job = call.query().text("job");
+        String status = call.query().text("status");
+        List<Evaluation> rows = new ArrayList<>();
+        StateContent content = state.view().content();
+        for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
+            Evaluation row = content.evaluationAt(at);
+            boolean isNamed = (namespace.equals("*")
+                            || namespace.equals(row.job().namespace()))
+                    && (job.isEmpty() || job.equals(row.job().id()))
+                    && (status.isEmpty() || status.equals(row.status().name().toLowerCase(Locale.ROOT)));
+            if (isNamed && prefix.matchesEvaluation(row.id())) {
+                rows.add(row);
+            }
+        }
+        return rows;
+    }
+
+    private static Found list(Call call, RegionState state) {
+        return Found.list(
+                state,
+                () -> {
+                    EvaluationWriter writer = new EvaluationWriter(state.rows());
+                    return Listing.<Evaluation>of("Evaluation", row -> Listing.place(row.id()), writer::evaluation)
+                            .write(named(call, state).stream(), call.query());
+                },
+                Table.EVALUATIONS);
+    }
+
+    /**
+     * Deletes the evaluations that the body lists, or a first part of those that its filter selects. A filter passes
+     * over those that are not safe to delete.
+     */
+    private static CompletionStage<Written> delete(Call call) {
+        JsonNode body = call.json();
+        RegionState state = call.region().feed().state();
+        String filter = body.path("Filter").asText("");
+        List<Long> ids = new ArrayList<>();
+        for (JsonNode id : body.path("EvalIDs")) {
+            long number = state.rows().ids().evaluation(id.asText());
+            if (state.view().evaluation(number) == null) {
+                throw call.region().refused(Refusal.of(RefusalCode.EVALUATION_NOT_FOUND, number), Operation.OTHER);
+            }
+            ids.add(number);
+        }
+        if (ids.isEmpty() == filter.isEmpty()) {
+            throw new RequestRefused(BAD_REQUEST, "evals must be deleted by either ID or filter");
+        }
+        if (!filter.isEmpty()) {
+            EvaluationWriter writer = new EvaluationWriter(state.rows());
+            Predicate<JsonNode> selected = Filter.of(filter, "Evaluation");
+            named(call, state).stream()
+                    .filter(row -> !state.view().hasAllocationsOf(row) && selected.test(writer.evaluation(row)))
+                    .limit(DELETED_MAX)
+                    .forEach(row -> ids.add(row.id()));
+        }
+        return ids.isEmpty()
+                ? CompletableFuture.completedFuture(deleted(0, 0))
+                : call.region()
+                        .ask(requestId -> new GatewayMessage.DeleteEvaluations(requestId, ids))
+                        .thenApply(done -> deleted(ids.size(), done.index()));
+    }
+
+    private static Written deleted(int count, long index) {
+        return new Written(
+                index, JsonNodeFactory.instance.objectNode().put("Count", count).put("Index", index));
+    }
+
+    private static Found count(Call call, RegionState state) {
+        return Found.of(
+                state,
+                () -> {
+                    EvaluationWriter writer = new EvaluationWriter(state.rows());
+                    Predicate<JsonNode> filter = Filter.of(call.query().text("filter"), "Evaluation");
+                    long count = named(call, state).stream()
+                            .filter(row -> filter.test(writer.evaluation(row)))
+                            .count();
+                    return JsonNodeFactory.instance.objectNode().put("Count", count);
+                },
+                Table.EVALUATIONS);
+    }
+
+    private static Found show(Call call, RegionState state) {
+        Evaluation row = state.view().evaluation(state.rows().ids().evaluation(call.path("id")));
+        if (row == null) {
+            return Found.nothing(state, Table.EVALUATIONS, "eval not found");
+        }
+        return Found.ofJob(row.job(), row.modifyIndex(), () -> {
+            EvaluationWriter writer = new EvaluationWriter(state.rows());
+            ObjectNode node = writer.withPlace(row);
+            if (call.query().flag("related")) {
+                ArrayNode related = node.putArray("RelatedEvals");
+                EvaluationLinks links = new EvaluationLinks(state.view(), row.job());
+                for (Evaluation other : links.relatedTo(row)) {
+                    related.add(writer.stub(other, links));
+                }
+            }
+            return node;
+        });
+    }
+
+    private static Found allocations(Call call, RegionState state) {
+        Evaluation evaluation = state.view().evaluation(state.rows().ids().evaluation(call.path("id")));
+        AllocationWriter writer = new AllocationWriter(state.rows());
+        List<Allocation> rows = evaluation == null
+                ? List.of()
+                : state.view().allocationsOfJob(evaluation.job()).stream()
+                        .filter(row -> writer.evaluationOf(row) == evaluation.id())
+                        .toList();
+        if (evaluation == null || rows.isEmpty()) {
+            return Found.of(state, JsonNodeFactory.instance::arrayNode, Table.ALLOCATIONS);
+        }
+        long index = rows.stream().mapToLong(writer::modifyIndex).max().orElse(1);
+        return Found.ofJob(
+                evaluation.job(), index, () -> JsonList.of(rows.stream().map(writer::stub), call.query()));
+    }
+}

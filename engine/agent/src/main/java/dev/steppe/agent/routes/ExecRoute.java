@@ -1,0 +1,161 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.Query;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.http.ServedElsewhere;
+import dev.steppe.agent.routing.Answers;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.client.AssignedAllocation;
+import dev.steppe.client.driver.ExecCommand;
+import dev.steppe.jobspec.TaskAction;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.runtime.NamedThreads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** The routes that run commands beside tasks: any command, or an action of the job. */
+final class ExecRoute {
+    /** The only route of a job that a client serves. */
+    static final String ACTION_PATH = "/v1/job/{job}/action";
+
+    private static final int BAD_REQUEST = 400;
+    private static final int ERROR = 500;
+    private static final int UNAVAILABLE = 503;
+    /** Commands that may run at once. */
+    private static final int COMMANDS_MAX = 256;
+
+    private static final int THREAD_IDLE_SECONDS = 10;
+
+    private final Semaphore free = new Semaphore(COMMANDS_MAX);
+    /** A thread for each command that is being written to. */
+    private final ThreadPoolExecutor writers = new ThreadPoolExecutor(
+            0,
+            COMMANDS_MAX,
+            THREAD_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            new NamedThreads("exec-input", HaltSwitch.log()));
+
+    List<Route> routes() {
+        return List.of(
+                new Route(
+                        "GET",
+                        "/v1/client/allocation/{id}/exec",
+                        "runs a command beside a task, over a WebSocket",
+                        List.of("task", "command", "tty"),
+                        "",
+                        new Route.Streaming((call, exchange) -> begin(
+                                call,
+                                TaskRoutes.target(call),
+                                words(call.query().text("command")),
+                                exchange))),
+                new Route(
+                        "GET",
+                        ACTION_PATH,
+                        "runs an action of a job beside a task, over a WebSocket",
+                        List.of("action", "allocID", "group", "task", "command", "tty"),
+                        "",
+                        new Route.Streaming(this::beginAction)));
+    }
+
+    /** The action is that of the version which the allocation runs, so only its client looks it up. */
+    private void beginAction(Call ofJob, Exchange exchange) {
+        Query query = ofJob.query();
+        for (String name : List.of("action", "allocID", "task")) {
+            if (query.text(name).isEmpty()) {
+                throw new RequestRefused(BAD_REQUEST, "the parameter " + name + " is missing");
+            }
+        }
+        if (!List.of("", "[]", "null").contains(query.text("command"))) {
+            throw new RequestRefused(BAD_REQUEST, "an action runs the command of its job: leave out command");
+        }
+        Call call = new Call(
+                ofJob.region(),
+                ofJob.regions(),
+                Map.of("id", query.text("allocID")),
+                query,
+                ofJob.body(),
+                ofJob.inputs(),
+                ofJob.options());
+        String address = TaskRoutes.remoteAddress(call);
+        if (!address.isEmpty()) {
+            throw new ServedElsewhere(address);
+        }
+        TaskRoutes.Target target = TaskRoutes.target(call);
+        target.runtime()
+                .assigned(target.id())
+                .thenAccept(allocation ->
+                        begin(call, target, action(ofJob, allocation).words(), exchange))
+                .exceptionally(fault -> {
+                    exchange.answer(
+                            fault.getCause() instanceof RequestRefused refused
+                                    ? Answers.refusal(refused)
+                                    : Answer.text(ERROR, TaskRoutes.sentence(fault)));
+                    return null;
+                });
+    }
+
+    /** Nomad's command sends no namespace; the id of the allocation decides it. */
+    private static TaskAction action(Call call, AssignedAllocation allocation) {
+        String group = call.query().text("group");
+        if (!allocation.job().key().id().equals(call.path("job"))
+                || !(group.isEmpty() || group.equals(allocation.slot().group()))) {
+            throw new RequestRefused(
+                    BAD_REQUEST, "the allocation is " + allocation.slot().name() + ", of another job or group");
+        }
+        String task = call.query().text("task");
+        String name = call.query().text("action");
+        return allocation.group().tasks().stream()
+                .filter(candidate -> candidate.name().equals(task))
+                .flatMap(found -> TaskAction.of(found).stream())
+                .filter(action -> action.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new RequestRefused(BAD_REQUEST, "action " + name + " not found in task " + task));
+    }
+
+    private void begin(Call call, TaskRoutes.Target target, List<String> words, Exchange exchange) {
+        ExecCommand command = new ExecCommand(words, call.query().flag("tty"));
+        if (!exchange.isUpgrade()) {
+            throw new RequestRefused(BAD_REQUEST, "commands need a WebSocket: ask for an upgrade of the connection");
+        }
+        if (!free.tryAcquire()) {
+            throw new RequestRefused(UNAVAILABLE, COMMANDS_MAX + " commands run beside tasks already: end one first");
+        }
+        TaskExec exec = new TaskExec(command, writers, free::release);
+        target.runtime()
+                .exec(target.id(), call.query().text("task"), command, exec)
+                .whenComplete((session, fault) -> {
+                    if (fault == null) {
+                        exec.connect(session, exchange);
+                    } else {
+                        free.release();
+                        exchange.answer(Answer.text(ERROR, TaskRoutes.sentence(fault)));
+                    }
+                });
+    }
+
+    private static List<String> words(String json) {
+        List<String> words = new ArrayList<>();
+        try {
+            JsonNode list = new ObjectMapper().readTree(json);
+            list.forEach(word -> words.add(word.asText()));
+        } catch (JsonProcessingException malformed) {
+            words.clear();
+        }
+        if (words.isEmpty() || words.get(0).isEmpty()) {
+            throw new RequestRefused(BAD_REQUEST, "command must be a JSON list of words, the first of them a program");
+        }
+        return words;
+    }
+}

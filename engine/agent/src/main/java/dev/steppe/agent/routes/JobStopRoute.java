@@ -1,0 +1,101 @@
+package dev.steppe.agent.routes;
+
+import dev.steppe.agent.api.JobWriter;
+import dev.steppe.agent.http.Query;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.Region.Done;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.command.Command;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Multiregion;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The route that stops or purges a job, in one region or in all of its regions. */
+final class JobStopRoute {
+    private static final int ERROR = 500;
+
+    private JobStopRoute() {}
+
+    static Route route() {
+        return Route.write("DELETE", "/v1/job/{job}", "stops a job", "JobWritten", JobStopRoute::stop)
+                .with("purge", "global", "eval_priority", "no_shutdown_delay");
+    }
+
+    private static CompletionStage<Written> stop(Call call) {
+        JobKey key = call.job();
+        RegionState state = call.region().feed().state();
+        JobVersion row = new JobWriter(state.rows()).newest(key);
+        if (row == null) {
+            return CompletableFuture.completedFuture(
+                    JobWrites.unchanged(0, Math.max(1, state.view().index())));
+        }
+        Command command = deregistration(key, call.query());
+        Multiregion multiregion = row.spec().multiregion();
+        CompletionStage<Done> stopped = call.region().propose(command);
+        if (multiregion != null && call.query().flag("global")) {
+            stopped = stopped.thenCombine(stopElsewhere(call, multiregion, command), (done, others) -> done);
+        }
+        return stopped.thenApply(done -> JobWrites.written(call.region(), key, done, done.evaluationOf(key)));
+    }
+
+    /** The oldest command that has the options of the request, so that it works while servers are replaced. */
+    private static Command deregistration(JobKey key, Query query) {
+        int priority = JobWrites.priority("eval_priority", query.number("eval_priority", 0, "Invalid eval_priority"));
+        boolean isPurged = query.flag("purge");
+        boolean skipsDelay = query.flag("no_shutdown_delay");
+        if (skipsDelay || (priority != 0 && !isPurged)) {
+            return new Command.DeregisterJob(key, isPurged, priority, skipsDelay);
+        }
+        return isPurged ? new Command.PurgeJob(key, priority) : new Command.StopJob(key);
+    }
+
+    /** Stops the job in the other regions that have it. */
+    private static CompletionStage<List<Done>> stopElsewhere(Call call, Multiregion multiregion, Command command) {
+        CompletionStage<List<Done>> all = CompletableFuture.completedFuture(new ArrayList<>());
+        for (String name : multiregion.regionNames()) {
+            if (!call.regions().remoteAddress(name).isEmpty()) {
+                all = all.thenCombine(stopRemotely(call, name), (done, unused) -> done);
+            } else if (!name.equals(call.region().name())) {
+                Region other = call.regions().named(name);
+                boolean isThere = new JobWriter(other.feed().state().rows()).newest(call.job()) != null;
+                all = isThere
+                        ? all.thenCombine(other.propose(command), (done, next) -> {
+                            done.add(next);
+                            return done;
+                        })
+                        : all;
+            }
+        }
+        return all;
+    }
+
+    /** Stops the job in a region that another agent serves. */
+    private static CompletionStage<Void> stopRemotely(Call call, String region) {
+        StringBuilder path = new StringBuilder("/v1/job/" + encoded(call.path("job")) + "?region=" + region);
+        for (String name : List.of("namespace", "purge", "eval_priority", "no_shutdown_delay")) {
+            if (call.query().has(name)) {
+                path.append('&')
+                        .append(name)
+                        .append('=')
+                        .append(encoded(call.query().text(name)));
+            }
+        }
+        return call.regions().change(region, "DELETE", path.toString()).exceptionally(fault -> {
+            throw new RequestRefused(ERROR, "region " + region + " goes on: " + fault.getMessage());
+        });
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+}

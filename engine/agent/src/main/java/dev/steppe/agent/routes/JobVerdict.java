@@ -1,0 +1,102 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.JobWriter;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.client.CachedJobCheck;
+import dev.steppe.jobspec.JobFinding;
+import dev.steppe.jobspec.JobFinding.Severity;
+import dev.steppe.jobspec.JobReading;
+import dev.steppe.jobspec.JobRequest;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a region answers about a job that is validated, planned or submitted.
+ *
+ * @param errors why it is invalid, or why no client could run it; empty if it may be submitted
+ * @param warnings about fields that will have no effect
+ */
+record JobVerdict(List<String> errors, List<String> warnings) {
+    private static final int ERROR = 500;
+    private static final CachedJobCheck CHECK = new CachedJobCheck();
+
+    static JobVerdict of(JobRequest request, Region region) {
+        if (!(request.reading() instanceof JobReading.Accepted accepted)) {
+            return new JobVerdict(request.problems(), List.of());
+        }
+        RegionState state = region.feed().state();
+        JobVersion stored = new JobWriter(state.rows()).newest(accepted.job().key());
+        return of(accepted, stored == null ? null : stored.spec(), () -> hasOtherNodes(state.view()));
+    }
+
+    /**
+     * Two kinds of errors are only warnings. What Steppe's own client cannot run may run on other nodes. What the
+     * stored version has as well must not keep a job, whose other groups may be running, from being started or changed.
+     */
+    static JobVerdict of(JobReading.Accepted reading, @Nullable Job stored, BooleanSupplier hasOtherNodes) {
+        List<JobFinding> findings = CHECK.findings(reading.job());
+        if (findings.isEmpty()) {
+            return new JobVerdict(List.of(), reading.warnings());
+        }
+        List<JobFinding> errors = new ArrayList<>(findings);
+        errors.removeIf(finding -> finding.severity() == Severity.IGNORED);
+        if (!errors.isEmpty() && hasOtherNodes.getAsBoolean()) {
+            errors.removeIf(finding -> finding.severity() == Severity.UNSUPPORTED);
+        }
+        if (!errors.isEmpty() && stored != null) {
+            errors.removeAll(CHECK.findings(stored));
+        }
+        Stream<String> warnings =
+                findings.stream().filter(finding -> !errors.contains(finding)).map(JobFinding::text);
+        return new JobVerdict(
+                errors.stream().map(JobFinding::text).toList(),
+                Stream.concat(reading.warnings().stream(), warnings).toList());
+    }
+
+    JobVerdict withError(String error) {
+        return new JobVerdict(Stream.concat(errors.stream(), Stream.of(error)).toList(), warnings);
+    }
+
+    /** The response to a validation. */
+    Written validation() {
+        ObjectNode body = JsonNodeFactory.instance.objectNode().put("DriverConfigValidated", true);
+        errors.forEach(body.putArray("ValidationErrors")::add);
+        return addTo(new Written(0, body.put("Error", String.join("\n", errors))));
+    }
+
+    /** Ends the request if the job has errors. */
+    void refuseErrors() {
+        if (!errors.isEmpty()) {
+            throw new RequestRefused(ERROR, String.join("\n", errors));
+        }
+    }
+
+    /** Adds the warnings to those that {@code response} has. */
+    Written addTo(Written response) {
+        if (response.body() instanceof ObjectNode body && !(warnings.isEmpty() && body.has("Warnings"))) {
+            body.put(
+                    "Warnings",
+                    (String.join("\n", warnings) + "\n" + body.path("Warnings").asText()).strip());
+        }
+        return response;
+    }
+
+    /** Steppe's client lists its drivers. A simulated node lists none, and takes every task. */
+    private static boolean hasOtherNodes(StateView region) {
+        return IntStream.range(0, region.nodeCount())
+                .anyMatch(ordinal ->
+                        region.nodeAt(ordinal).node().equipment().drivers().isEmpty());
+    }
+}

@@ -1,0 +1,100 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.agent.http.Content;
+import dev.steppe.agent.http.HttpServer;
+import dev.steppe.agent.routing.Answers;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.state.Region;
+import dev.steppe.agent.tls.CertificateWatch;
+import dev.steppe.api.Gauge;
+import dev.steppe.server.RegionGauges;
+import dev.steppe.state.StateView;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** Numbers about a region: those of its server's log, and how many rows are in each status. */
+final class MetricsRoute {
+    private final LongSupplier wallClock;
+
+    private final CertificateWatch certificates;
+
+    MetricsRoute(LongSupplier wallClock, CertificateWatch certificates) {
+        this.wallClock = wallClock;
+        this.certificates = certificates;
+    }
+
+    Route route() {
+        return new Route(
+                "GET",
+                "/v1/metrics",
+                "shows numbers about a region; as text with format=prometheus",
+                List.of("format"),
+                "Metrics",
+                new Route.Whole(this::answer));
+    }
+
+    private HttpServer.Answer answer(Call call) {
+        Region region = call.region();
+        RegionGauges found = new RegionGauges(region.name());
+        if (region.access().isServer()) {
+            StateView view = region.feed().state().view();
+            found.addLog(region.access().status())
+                    .addRows(view, allocation -> ReportedTasks.status(view, allocation))
+                    .addQueue(region.access().queue(), wallClock.getAsLong());
+        }
+        for (CertificateWatch.Term term : certificates.terms()) {
+            found.add(
+                    "steppe_certificate_end_seconds",
+                    Map.of("file", String.valueOf(term.file().getFileName())),
+                    term.endMs() / 1_000.0);
+        }
+        List<Gauge> gauges = found.toList();
+        return call.query().choice("format", "json", "prometheus").equals("prometheus")
+                ? new HttpServer.Answer(
+                        Answers.OK, "text/plain; version=0.0.4; charset=utf-8", Map.of(), Content.of(text(gauges)))
+                : Answers.json(Answers.OK, json(gauges), call.query(), Map.of());
+    }
+
+    private static String text(List<Gauge> gauges) {
+        StringBuilder text = new StringBuilder();
+        String last = "";
+        for (Gauge gauge : gauges) {
+            if (!gauge.name().equals(last)) {
+                last = gauge.name();
+                text.append("# TYPE ").append(last).append(last.endsWith("_total") ? " counter\n" : " gauge\n");
+            }
+            text.append(last).append('{');
+            String separator = "";
+            for (Map.Entry<String, String> label : gauge.labels().entrySet()) {
+                text.append(separator).append(label.getKey()).append("=\"");
+                text.append(label.getValue().replace("\\", "\\\\").replace("\"", "\\\""));
+                text.append('"');
+                separator = ",";
+            }
+            text.append("} ").append(gauge.value()).append('\n');
+        }
+        return text.toString();
+    }
+
+    private ObjectNode json(List<Gauge> gauges) {
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        Instant now = Instant.ofEpochMilli(wallClock.getAsLong()).truncatedTo(ChronoUnit.SECONDS);
+        node.put("Timestamp", now.toString());
+        ArrayNode list = node.putArray("Gauges");
+        for (Gauge gauge : gauges) {
+            ObjectNode one = list.addObject().put("Name", gauge.name()).put("Value", gauge.value());
+            ObjectNode labels = one.putObject("Labels");
+            gauge.labels().forEach(labels::put);
+        }
+        List.of("Points", "Counters", "Samples").forEach(node::putArray);
+        return node;
+    }
+}

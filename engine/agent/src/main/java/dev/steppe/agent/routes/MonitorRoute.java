@@ -1,0 +1,136 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.http.ApiPaths;
+import dev.steppe.agent.http.Content;
+import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.log.AgentLog;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.state.NodeClient;
+import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.state.ServerAddresses;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.raft.quorum.Membership;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+
+/** The route that follows the log of an agent: this one, or that of a node or of another server. */
+final class MonitorRoute {
+
+    private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
+    private static final int NOT_BUILT = 501;
+    private static final int UNAVAILABLE = 503;
+    private static final int READERS_MAX = 32;
+
+    private final ScheduledExecutorService executor;
+    private final Semaphore free = new Semaphore(READERS_MAX);
+
+    /** {@code executor} sends the lines. */
+    MonitorRoute(ScheduledExecutorService executor) {
+        this.executor = executor;
+    }
+
+    Route route() {
+        return new Route(
+                "GET",
+                ApiPaths.MONITOR,
+                "follows the log of an agent",
+                List.of("log_level", "log_json", "log_include_location", "plain", "node_id", "server_id"),
+                "LogFrame",
+                new Route.Streaming(this::begin));
+    }
+
+    /** Where the agent of the wanted node or server has its API; empty if that is this one. */
+    static String remoteAddress(Call call) {
+        String nodeId = call.query().text("node_id");
+        String server = call.query().text("server_id");
+        if (!server.isEmpty()) {
+            if (!nodeId.isEmpty()) {
+                throw new RequestRefused(BAD_REQUEST, "node_id and server_id name two agents: leave one out");
+            }
+            return addressOfServer(call.region(), server);
+        }
+        RegionAccess access = call.region().access();
+        if (nodeId.isEmpty() || access.client(nodeId) != null) {
+            return "";
+        }
+        NodeRow node = access.isServer() ? access.view().node(nodeId) : null;
+        if (node == null) {
+            throw new RequestRefused(NOT_FOUND, "node not found");
+        }
+        String address = node.node().attributes().getOrDefault(NodeClient.ADDRESS_ATTRIBUTE, "");
+        if (address.isEmpty()) {
+            throw new RequestRefused(NOT_BUILT, "the node is simulated: no agent runs there");
+        }
+        return address;
+    }
+
+    /** {@code wanted} is an id, a name, or {@code leader}. */
+    private static String addressOfServer(Region region, String wanted) {
+        if (!region.access().isServer()) {
+            throw new RequestRefused(NOT_BUILT, "this agent is a client: ask a server for the log of servers");
+        }
+        RaftStatus status = region.access().status();
+        int memberId = ServerRoutes.servers(region).stream()
+                .map(Membership.Server::memberId)
+                .filter(id -> wanted.equals("leader")
+                        ? id == status.leaderId()
+                        : wanted.equals(ServerRoutes.idOf(region, id))
+                                || wanted.equals(ServerRoutes.nameOf(region, id)))
+                .findFirst()
+                .orElseThrow(() -> wanted.equals("leader")
+                        ? Region.noLeader()
+                        : new RequestRefused(NOT_FOUND, "region " + region.name() + " has no server " + wanted));
+        String address = memberId == status.memberId() ? "" : ServerAddresses.of(region, memberId);
+        if (memberId != status.memberId() && address.isEmpty()) {
+            throw new RequestRefused(
+                    UNAVAILABLE,
+                    ServerRoutes.nameOf(region, memberId)
+                            + " has not announced its HTTP address: start it, or try again");
+        }
+        return address;
+    }
+
+    private void begin(Call call, Exchange exchange) {
+        String word = call.query().text("log_level");
+        Level level = word.isEmpty() ? Level.INFO : AgentLog.level(word);
+        if (level == null) {
+            throw new RequestRefused(
+                    BAD_REQUEST, "log_level " + word + " is unknown: use trace, debug, info, warn or error");
+        }
+        boolean isJson = call.query().flag("log_json");
+        boolean isPlain = call.query().flag("plain");
+        boolean hasLocation = call.query().flag("log_include_location");
+        if (!free.tryAcquire()) {
+            throw new RequestRefused(UNAVAILABLE, READERS_MAX + " clients follow this log already: end one first");
+        }
+        LogStream stream = new LogStream(
+                exchange.stream(isPlain ? "text/plain; charset=utf-8" : "application/json"), isPlain, executor);
+        Runnable end =
+                AgentLog.follow(level, line -> stream.add(isJson ? line.json(hasLocation) : line.text(hasLocation)));
+        exchange.onClosed(() -> {
+            end.run();
+            stream.close();
+            free.release();
+        });
+        stream.start();
+    }
+
+    /** A piece of the stream. */
+    static Content frame(String lines, boolean isPlain) {
+        return isPlain
+                ? Content.of(lines)
+                : Content.of(JsonNodeFactory.instance
+                        .objectNode()
+                        .put("Data", lines.getBytes(StandardCharsets.UTF_8))
+                        .toString());
+    }
+}

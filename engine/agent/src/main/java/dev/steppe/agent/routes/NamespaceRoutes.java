@@ -1,0 +1,147 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Description;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.Listing;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.Namespaces;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.Namespace;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Routes of namespaces. */
+final class NamespaceRoutes {
+    private static final String NO_NAMESPACE = "Namespace not found";
+    private static final List<String> CAPABILITIES =
+            List.of("EnabledTaskDrivers", "DisabledTaskDrivers", "EnabledNetworkModes", "DisabledNetworkModes");
+
+    private static final List<Field> FIELDS = List.of(
+            Field.text("Name"),
+            Field.text("Description"),
+            Field.text("Quota"),
+            Field.number(QueueSettingsJson.WEIGHT),
+            Field.object("Meta"),
+            Field.object("Capabilities", CAPABILITIES.stream().map(Field::list).toArray(Field[]::new)),
+            Field.any("NodePoolConfiguration"),
+            Field.any("VaultConfiguration"),
+            Field.any("ConsulConfiguration"),
+            Field.computed("CreateIndex"),
+            Field.computed("ModifyIndex"),
+            Field.computed("Hash"));
+
+    private NamespaceRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.read("/v1/namespaces", "lists namespaces", "Namespace[]", NamespaceRoutes::list)
+                        .with("prefix", "filter", "per_page", "next_token", "reverse"),
+                Route.read("/v1/namespace/{name}", "shows a namespace", "Namespace", NamespaceRoutes::show),
+                Route.write("PUT", "/v1/namespace", "creates or changes a namespace", "", NamespaceRoutes::put)
+                        .reading(FIELDS),
+                Route.write("PUT", "/v1/namespace/{name}", "creates or changes a namespace", "", NamespaceRoutes::put)
+                        .reading(FIELDS),
+                Route.write(
+                        "DELETE", "/v1/namespace/{name}", "deletes an unused namespace", "", NamespaceRoutes::delete));
+    }
+
+    private static Found list(Call call, RegionState state) {
+        return Found.list(
+                state,
+                () -> Listing.<ObjectNode>of(
+                                "Namespace", row -> row.path("Name").asText(), row -> row)
+                        .write(
+                                Namespaces.names(state.view()).stream()
+                                        .filter(name ->
+                                                name.startsWith(call.query().text("prefix")))
+                                        .map(name -> write(name, state.view())),
+                                call.query()),
+                Table.KEY_VALUES,
+                Table.JOBS);
+    }
+
+    private static Found show(Call call, RegionState state) {
+        String name = call.path("name");
+        return Namespaces.exists(state.view(), name)
+                ? Found.of(state, () -> write(name, state.view()), Table.KEY_VALUES)
+                : Found.nothing(state, Table.KEY_VALUES, NO_NAMESPACE);
+    }
+
+    private static ObjectNode write(String name, StateView view) {
+        KeyValueTable.Row<String, Namespace> row = Namespace.TABLE.get(view, name);
+        Namespace namespace = row == null ? Namespace.UNRESTRICTED : row.value();
+        boolean isBuiltIn = row == null && name.equals(Namespace.DEFAULT);
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        node.put("Name", name).put("Description", isBuiltIn ? "Default shared namespace" : namespace.description());
+        ObjectNode capabilities = JsonNodeFactory.instance.objectNode();
+        write(namespace.drivers(), "TaskDrivers", capabilities);
+        write(namespace.networkModes(), "NetworkModes", capabilities);
+        node.put("Quota", Quota.ASSIGNMENTS.valueOr(view, name, ""))
+                .set("Capabilities", capabilities.isEmpty() ? null : capabilities);
+        node.set("Meta", Description.objectOf(namespace.meta()));
+        KeyValueTable.Row<String, Integer> weight = QueueSettings.WEIGHTS.get(view, name);
+        if (weight != null) {
+            node.put(QueueSettingsJson.WEIGHT, weight.value());
+        }
+        node.put("CreateIndex", row == null ? 1 : row.createIndex());
+        return node.put("ModifyIndex", row == null ? 1 : row.modifyIndex());
+    }
+
+    private static void write(Namespace.AllowList list, String kind, ObjectNode capabilities) {
+        list.enabled()
+                .forEach(
+                        name -> capabilities.withArrayProperty("Enabled" + kind).add(name));
+        list.disabled()
+                .forEach(name ->
+                        capabilities.withArrayProperty("Disabled" + kind).add(name));
+    }
+
+    private static CompletionStage<Written> put(Call call) {
+        Description wanted = new Description(call.json());
+        String name = wanted.name(call.path("name"));
+        for (String member : List.of("NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration")) {
+            wanted.refuseIfSet(member, "Steppe's namespaces have no such rules; leave it out");
+        }
+        Description capabilities = new Description(wanted.json().path("Capabilities"));
+        Namespace namespace = new Namespace(
+                wanted.remark("Description"),
+                allowList(capabilities, "TaskDrivers"),
+                allowList(capabilities, "NetworkModes"),
+                wanted.textMap("Meta"));
+        StateView view = call.region().access().view();
+        List<Write> settings = new ArrayList<>(QueueSettingsJson.ofNamespace(name, wanted.json(), view));
+        settings.addAll(QuotaRoutes.assignment(name, wanted.remark("Quota"), view));
+        return call.region()
+                .attempt(QueueSettingsJson.together(Namespace.TABLE.put(name, namespace, Command.ANY_INDEX), settings))
+                .thenApply(attempt -> new Written(attempt.index(), null));
+    }
+
+    private static Namespace.AllowList allowList(Description capabilities, String kind) {
+        return new Namespace.AllowList(capabilities.texts("Enabled" + kind), capabilities.texts("Disabled" + kind));
+    }
+
+    private static CompletionStage<Written> delete(Call call) {
+        Write deletion = Namespace.TABLE.delete(call.path("name"), Command.ANY_INDEX);
+        call.region().checkUndeclared(state -> Namespaces.check(state, deletion));
+        StateView view = call.region().access().view();
+        List<Write> settings =
+                new ArrayList<>(QueueSettingsJson.removal(QueueSettings.WEIGHTS, call.path("name"), view));
+        settings.addAll(QuotaRoutes.assignment(call.path("name"), "", view));
+        return call.region()
+                .attempt(QueueSettingsJson.together(deletion, settings))
+                .thenApply(attempt -> new Written(attempt.index(), null));
+    }
+}

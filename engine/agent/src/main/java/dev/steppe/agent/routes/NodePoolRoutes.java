@@ -1,0 +1,180 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Description;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.Listing;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.RefusalResponses;
+import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.NodePoolDetails;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.config.NodePool;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.SchedulerConfig.Algorithm;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes of node pools: {@code default} and {@code all}, those that were created, and those that nodes are in. The
+ * engine stores what it needs of a pool; its metadata are a key-value.
+ */
+final class NodePoolRoutes {
+    private static final String NO_POOL = "node pool not found";
+
+    private static final List<Field> FIELDS = List.of(
+            Field.text("Name"),
+            Field.text("Description"),
+            Field.object("Meta"),
+            Field.object(
+                    "SchedulerConfiguration",
+                    Field.text("SchedulerAlgorithm"),
+                    Field.flag("MemoryOversubscriptionEnabled")),
+            QueueSettingsJson.RESERVATION_FIELD,
+            Field.warned("NodeIdentityTTL", "nodes are identified by their certificates"),
+            Field.computed("CreateIndex"),
+            Field.computed("ModifyIndex"),
+            Field.computed("Hash"));
+
+    private NodePoolRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.read("/v1/node/pools", "lists node pools", "NodePool[]", NodePoolRoutes::list)
+                        .with("prefix", "filter", "per_page", "next_token", "reverse"),
+                Route.read("/v1/node/pool/{pool}", "shows a node pool", "NodePool", NodePoolRoutes::show),
+                Route.write("PUT", "/v1/node/pools", "creates or changes a node pool", "", NodePoolRoutes::put)
+                        .reading(FIELDS),
+                Route.write("PUT", "/v1/node/pool/{pool}", "creates or changes a node pool", "", NodePoolRoutes::put)
+                        .reading(FIELDS),
+                Route.write(
+                        "DELETE", "/v1/node/pool/{pool}", "deletes an unused node pool", "", NodePoolRoutes::delete));
+    }
+
+    static SortedMap<String, NodePool> pools(StateView view) {
+        TreeMap<String, NodePool> pools = new TreeMap<>();
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            pools.computeIfAbsent(view.nodeAt(ordinal).node().nodePool(), NodePool::of);
+        }
+        pools.put(Job.ALL_POOL, new NodePool(Job.ALL_POOL, "Node pool with all nodes in the cluster.", null, null));
+        pools.put(Job.DEFAULT_POOL, new NodePool(Job.DEFAULT_POOL, "Default node pool.", null, null));
+        view.pools().forEach(pool -> pools.put(pool.name(), pool));
+        return pools;
+    }
+
+    private static Found list(Call call, RegionState state) {
+        return Found.list(
+                state,
+                () -> {
+                    List<NodePool> rows = new ArrayList<>(pools(state.view()).values());
+                    rows.removeIf(pool -> !pool.name().startsWith(call.query().text("prefix")));
+                    return Listing.<NodePool>of("NodePool", NodePool::name, pool -> write(pool, state.view()))
+                            .write(rows.stream(), call.query());
+                },
+                Table.SETTINGS,
+                Table.KEY_VALUES,
+                Table.NODES);
+    }
+
+    private static Found show(Call call, RegionState state) {
+        NodePool pool = pools(state.view()).get(call.path("pool"));
+        return pool == null
+                ? Found.nothing(state, Table.SETTINGS, NO_POOL)
+                : Found.of(state, () -> write(pool, state.view()), Table.SETTINGS, Table.KEY_VALUES);
+    }
+
+    private static ObjectNode write(NodePool pool, StateView view) {
+        KeyValueTable.Row<String, NodePoolDetails> row = NodePoolDetails.TABLE.get(view, pool.name());
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        node.put("Name", pool.name()).put("Description", pool.description());
+        node.set("Meta", row == null ? null : Description.objectOf(row.value().meta()));
+        Algorithm algorithm = pool.algorithm();
+        Boolean oversubscription = pool.memoryOversubscription();
+        if (algorithm == null && oversubscription == null) {
+            node.putNull("SchedulerConfiguration");
+        } else {
+            node.putObject("SchedulerConfiguration")
+                    .put("SchedulerAlgorithm", algorithm == null ? "" : words(algorithm))
+                    .put("MemoryOversubscriptionEnabled", oversubscription);
+        }
+        KeyValueTable.Row<String, ReservationConfig> reservation = QueueSettings.OF_POOLS.get(view, pool.name());
+        if (reservation != null) {
+            node.set(QueueSettingsJson.RESERVATION, QueueSettingsJson.write(reservation.value()));
+        }
+        node.put("CreateIndex", row == null ? 1 : row.createIndex());
+        return node.put("ModifyIndex", row == null ? 1 : row.modifyIndex());
+    }
+
+    private static String words(Algorithm algorithm) {
+        return algorithm.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static CompletionStage<Written> put(Call call) {
+        Description wanted = new Description(call.json());
+        String name = wanted.name(call.path("pool"));
+        if (isBuiltIn(name)) {
+            // Apply refuses it too, but where the pool has an entry of its own, its row would be written first.
+            throw call.region()
+                    .refused(Refusal.of(RefusalCode.POOL_NOT_WRITABLE, name), RefusalResponses.Operation.OTHER);
+        }
+        JsonNode scheduler = wanted.json().path("SchedulerConfiguration");
+        JsonNode oversubscription = scheduler.path("MemoryOversubscriptionEnabled");
+        NodePool pool = new NodePool(
+                name,
+                wanted.remark("Description"),
+                algorithm(new Description(scheduler).text("SchedulerAlgorithm")),
+                oversubscription.isBoolean() ? (Boolean) oversubscription.booleanValue() : null);
+        NodePoolDetails details = new NodePoolDetails(wanted.textMap("Meta"));
+        return propose(
+                call.region(),
+                new Command.PutNodePool(pool),
+                NodePoolDetails.TABLE.put(name, details, Command.ANY_INDEX),
+                QueueSettingsJson.ofPool(
+                        name, wanted.json(), call.region().access().view()));
+    }
+
+    private static CompletionStage<Written> propose(
+            Region region, Command.Combinable command, Write details, List<Write> reservation) {
+        CompletionStage<Region.Done> done = reservation.isEmpty()
+                ? region.propose(command, details)
+                : region.propose(new Command.WithKeyValues(command, QueueSettingsJson.together(details, reservation)));
+        return done.thenApply(committed -> new Written(committed.index(), null));
+    }
+
+    private static @Nullable Algorithm algorithm(String text) {
+        return text.isEmpty() ? null : OperatorRoutes.algorithm(text);
+    }
+
+    private static boolean isBuiltIn(String name) {
+        return name.equals(Job.ALL_POOL) || name.equals(Job.DEFAULT_POOL);
+    }
+
+    private static CompletionStage<Written> delete(Call call) {
+        String name = call.path("pool");
+        return propose(
+                call.region(),
+                new Command.DropNodePool(name),
+                NodePoolDetails.TABLE.delete(name, Command.ANY_INDEX),
+                QueueSettingsJson.removal(
+                        QueueSettings.OF_POOLS, name, call.region().access().view()));
+    }
+}

@@ -1,0 +1,266 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.AllocationWriter;
+import dev.steppe.agent.api.IdPrefix;
+import dev.steppe.agent.api.NodeWriter;
+import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.agent.http.Query;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.JsonList;
+import dev.steppe.agent.routing.Listing;
+import dev.steppe.agent.routing.Prefixes;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.NewRows;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.command.Command;
+import dev.steppe.jobspec.Times;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeRow.Eligibility;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.StateContent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Routes of nodes. */
+final class NodeRoutes {
+    private static final int ERROR = 500;
+    private static final String NO_NODE = "node not found";
+
+    private NodeRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.read("/v1/nodes", "lists nodes", "NodeStub[]", NodeRoutes::list)
+                        .sharedWhile(Table.NODES)
+                        .with("prefix", "os", "resources", "filter", "per_page", "next_token", "reverse"),
+                Route.read("/v1/node/pool/{pool}/nodes", "lists the nodes of a pool", "NodeStub[]", NodeRoutes::list)
+                        .sharedWhile(Table.NODES)
+                        .with("prefix", "os", "resources", "filter", "per_page", "next_token", "reverse"),
+                Route.read("/v1/node/{id}", "shows a node", "Node", NodeRoutes::show),
+                Route.read(
+                                "/v1/node/{id}/allocations",
+                                "lists the allocations of a node, whole",
+                                "Allocation[]",
+                                NodeRoutes::allocations)
+                        .shared(),
+                Route.write(
+                                "PUT",
+                                "/v1/node/{id}/drain",
+                                "drains a node, or ends that",
+                                "NodeWritten",
+                                NodeRoutes::drain)
+                        .reading(
+                                Field.ofPath("NodeID", "id"),
+                                Field.object("DrainSpec", Field.number("Deadline"), Field.flag("IgnoreSystemJobs")),
+                                Field.flag("MarkEligible"),
+                                Field.object("Meta"))
+                        .with("enable"),
+                Route.write(
+                                "PUT",
+                                "/v1/node/{id}/eligibility",
+                                "sets whether a node takes new allocations",
+                                "NodeWritten",
+                                NodeRoutes::setEligibility)
+                        .reading(Field.ofPath("NodeID", "id"), Field.text("Eligibility")),
+                Route.write(
+                                "PUT",
+                                "/v1/node/{id}/evaluate",
+                                "evaluates every job that runs on a node",
+                                "NodeWritten",
+                                NodeRoutes::evaluate)
+                        .reading(Field.ofPath("NodeID", "id")));
+    }
+
+    private static Found list(Call call, RegionState state) {
+        IdPrefix prefix = Prefixes.of(call);
+        return Found.list(
+                state,
+                () -> {
+                    String pool = call.path("pool");
+                    boolean isAll = pool.isEmpty() || pool.equals(Job.ALL_POOL);
+                    List<NodeRow> rows = new ArrayList<>();
+                    for (int ordinal = 0; ordinal < state.view().nodeCount(); ordinal++) {
+                        NodeRow row = state.view().nodeAt(ordinal);
+                        boolean isNamed = isAll || row.node().nodePool().equals(pool);
+                        if (isNamed && prefix.matchesNode(row.node().id())) {
+                            rows.add(row);
+                        }
+                    }
+                    NodeWriter writer = new NodeWriter(state.rows());
+                    return new Listing<NodeRow>(
+                                    "Node",
+                                    row -> Listing.place(row.ordinal()),
+                                    row -> stub(writer, row, call.query()),
+                                    writer::node)
+                            .write(rows.stream(), call.query());
+                },
+                Table.NODES);
+    }
+
+    private static JsonNode stub(NodeWriter writer, NodeRow row, Query query) {
+        ObjectNode stub = writer.stub(row);
+        if (query.flag("os") || query.flag("resources")) {
+            ObjectNode whole = writer.node(row);
+            if (query.flag("os")) {
+                stub.putObject("Attributes")
+                        .put("os.name", whole.path("Attributes").path("os.name").asText());
+            }
+            if (query.flag("resources")) {
+                stub.set("NodeResources", whole.get("NodeResources"));
+                stub.set("ReservedResources", whole.get("ReservedResources"));
+            }
+        }
+        return stub;
+    }
+
+    /** The node with this public id; null if there is none. */
+    static @Nullable NodeRow named(String id, RegionState state) {
+        NodeRow own = state.view().node(id);
+        for (int ordinal = 0; own == null && ordinal < state.view().nodeCount(); ordinal++) {
+            NodeRow row = state.view().nodeAt(ordinal);
+            own = state.rows().ids().nodeText(row.node().id()).equals(id) ? row : null;
+        }
+        return own;
+    }
+
+    private static Found show(Call call, RegionState state) {
+        NodeRow row = named(call.path("id"), state);
+        return row == null
+                ? Found.nothing(state, Table.NODES, NO_NODE)
+                : Found.ofNode(row.node().id(), row.modifyIndex(), () -> {
+                    ObjectNode node = new NodeWriter(state.rows()).node(row);
+                    boolean isSecured = !node.path("HTTPAddr").asText().isEmpty()
+                            && call.regions().isSecured();
+                    return node.put("TLSEnabled", isSecured);
+                });
+    }
+
+    private static Found allocations(Call call, RegionState state) {
+        NodeRow node = named(call.path("id"), state);
+        if (node == null) {
+            return Found.of(state, JsonNodeFactory.instance::arrayNode, Table.ALLOCATIONS);
+        }
+        String nodeId = node.node().id();
+        List<Allocation> rows = call.region().feed().allocationsOn(nodeId, state);
+        long index = node.createIndex();
+        for (Allocation row : rows) {
+            index = Math.max(index, ReportedTasks.modifyIndex(state.view(), row));
+        }
+        return Found.ofNode(nodeId, index, () -> {
+            AllocationWriter writer = new AllocationWriter(state.rows());
+            return JsonList.of(rows.stream().map(writer::allocation), call.query());
+        });
+    }
+
+    private static NodeRow existing(Call call) {
+        NodeRow row = named(call.path("id"), call.region().feed().state());
+        if (row == null) {
+            throw new RequestRefused(ERROR, NO_NODE);
+        }
+        return row;
+    }
+
+    private static CompletionStage<Written> propose(Call call, Command command) {
+        return call.region().propose(command).thenApply(done -> {
+            ObjectNode node = JsonNodeFactory.instance.objectNode();
+            ArrayNode evaluations = node.putArray("EvalIDs");
+            StateContent content = done.state().view().content();
+            int at = NewRows.firstEvaluationAfter(content, done.index() - 1);
+            while (at != StateContent.NONE && content.evaluationAt(at).createIndex() == done.index()) {
+                evaluations.add(call.region()
+                        .ids()
+                        .evaluationText(content.evaluationAt(at).id()));
+                at = content.evaluationFrom(at + 1);
+            }
+            node.put("EvalCreateIndex", evaluations.isEmpty() ? 0 : done.index());
+            node.put("NodeModifyIndex", done.index());
+            return new Written(done.index(), node.put("Index", done.index()));
+        });
+    }
+
+    private static CompletionStage<Written> evaluate(Call call) {
+        NodeRow node = existing(call);
+        RegionState state = call.region().feed().state();
+        Set<JobKey> jobs = new TreeSet<>();
+        state.view()
+                .liveAllocationsOn(node.ordinal())
+                .forEach(row -> jobs.add(row.slot().job()));
+        ArrayNode evaluations = JsonNodeFactory.instance.arrayNode();
+        CompletionStage<Long> last =
+                CompletableFuture.completedFuture(Math.max(1, state.view().index()));
+        for (JobKey job : jobs) {
+            last = last.thenCombine(call.region().propose(new Command.EvaluateJob(job, false)), (index, done) -> {
+                evaluations.add(call.region().ids().evaluationText(done.evaluationOf(job)));
+                return Math.max(index, done.index());
+            });
+        }
+        return last.thenApply(index -> {
+            ObjectNode reply = JsonNodeFactory.instance.objectNode();
+            reply.set("EvalIDs", evaluations);
+            reply.put("EvalCreateIndex", evaluations.isEmpty() ? 0 : index);
+            reply.put("NodeModifyIndex", node.modifyIndex());
+            return new Written(index, reply.put("Index", index));
+        });
+    }
+
+    /** Older clients have no body, and say only whether to drain. */
+    private static CompletionStage<Written> drain(Call call) {
+        List<String> nodeIds = List.of(existing(call).node().id());
+        JsonNode body = call.optionalJson();
+        JsonNode wanted = body.path("DrainSpec");
+        boolean isBegun = wanted.isObject() || call.query().flag("enable");
+        SortedMap<String, String> meta = Call.texts(body, "Meta");
+        if (!isBegun) {
+            boolean isEligible = body.path("MarkEligible").asBoolean();
+            Command.SetEligibility end =
+                    new Command.SetEligibility(nodeIds, isEligible ? Eligibility.ELIGIBLE : Eligibility.INELIGIBLE);
+            return propose(call, meta.isEmpty() ? end : new Command.CancelDrain(end, meta));
+        }
+        long deadlineNanos = wanted.path("Deadline").asLong();
+        long deadlineMs = deadlineNanos < 0
+                ? DrainSpec.AT_ONCE
+                : (deadlineNanos + Times.NANOS_PER_MILLI - 1) / Times.NANOS_PER_MILLI;
+        boolean ignoresSystemJobs = wanted.path("IgnoreSystemJobs").asBoolean();
+        return propose(call, new Command.DrainNodes(nodeIds, new DrainSpec(deadlineMs, ignoresSystemJobs, meta)));
+    }
+
+    private static CompletionStage<Written> setEligibility(Call call) {
+        NodeRow row = existing(call);
+        String text = call.json().path("Eligibility").asText();
+        Eligibility wanted = switch (text) {
+            case "eligible" -> Eligibility.ELIGIBLE;
+            case "ineligible" -> Eligibility.INELIGIBLE;
+            default ->
+                throw new RequestRefused(
+                        ERROR, "invalid scheduling eligibility \"" + text + "\": write eligible or ineligible");
+        };
+        // The command would end a drain, which only the route of drains may do. A draining node is ineligible already.
+        boolean isDraining = row.eligibility() == Eligibility.DRAINING;
+        if (isDraining && wanted == Eligibility.ELIGIBLE) {
+            throw new RequestRefused(
+                    ERROR, "can not set node's scheduling eligibility to eligible while it is draining");
+        }
+        return propose(
+                call,
+                new Command.SetEligibility(
+                        isDraining ? List.of() : List.of(row.node().id()), wanted));
+    }
+}

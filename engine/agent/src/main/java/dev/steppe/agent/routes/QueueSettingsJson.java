@@ -1,0 +1,110 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.routing.Description;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.jobspec.Times;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.state.StateView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * The settings of the queue as fields of the scheduler configuration, of a node pool and of a namespace. Nomad's
+ * commands drop fields that they do not know, so a request without the field leaves the setting as it is.
+ */
+final class QueueSettingsJson {
+    static final String RESERVATION = "Reservation";
+    static final String WEIGHT = "Weight";
+    static final Field RESERVATION_FIELD = Field.object(RESERVATION, Field.text("After"), Field.flag("ByPriority"));
+
+    private static final String NEVER = "never";
+
+    private QueueSettingsJson() {}
+
+    static ObjectNode write(ReservationConfig config) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put(
+                        "After",
+                        config.afterMs() == ReservationConfig.NEVER ? NEVER : text(Duration.ofMillis(config.afterMs())))
+                .put("ByPriority", config.byPriority());
+    }
+
+    /** The write for the region's setting in {@code body}, if that changes it. */
+    static List<Write> ofRegion(JsonNode body, StateView view) {
+        if (!body.hasNonNull(RESERVATION)) {
+            return List.of();
+        }
+        ReservationConfig config = read(body.path(RESERVATION));
+        return config.equals(ReservationConfig.OFF) && !view.follows(ApplyRule.QUEUE_HAS_SETTINGS)
+                ? List.of()
+                : atLevel(QueueSettings.OF_REGION.put("", config, Command.ANY_INDEX), view);
+    }
+
+    /** The write for a pool's setting in {@code body}; with null, the pool follows the region again. */
+    static List<Write> ofPool(String pool, JsonNode body, StateView view) {
+        if (body.hasNonNull(RESERVATION)) {
+            return atLevel(QueueSettings.OF_POOLS.put(pool, read(body.path(RESERVATION)), Command.ANY_INDEX), view);
+        }
+        return body.has(RESERVATION) ? removal(QueueSettings.OF_POOLS, pool, view) : List.of();
+    }
+
+    /** The write for a namespace's weight in {@code body}; 0 removes the weight. */
+    static List<Write> ofNamespace(String namespace, JsonNode body, StateView view) {
+        if (!body.hasNonNull(WEIGHT)) {
+            return List.of();
+        }
+        JsonNode weight = body.path(WEIGHT);
+        if (!weight.canConvertToInt() || weight.asInt() < 0 || weight.asInt() > QueueSettings.WEIGHT_MAX) {
+            throw Description.refusal(WEIGHT + " must be 1 to " + QueueSettings.WEIGHT_MAX + ", or 0 for none");
+        }
+        return weight.asInt() == 0
+                ? removal(QueueSettings.WEIGHTS, namespace, view)
+                : atLevel(QueueSettings.WEIGHTS.put(namespace, weight.asInt(), Command.ANY_INDEX), view);
+    }
+
+    /** The deletion of a row, if it may exist. */
+    static List<Write> removal(KeyValueTable<String, ?> table, String key, StateView view) {
+        return view.follows(ApplyRule.QUEUE_HAS_SETTINGS) ? List.of(table.delete(key, Command.ANY_INDEX)) : List.of();
+    }
+
+    /** {@code first}, and then {@code others}. */
+    static Command.WriteKeyValues together(Write first, List<Write> others) {
+        return new Command.WriteKeyValues(
+                Stream.concat(Stream.of(first), others.stream()).toList());
+    }
+
+    /** {@code PT1H30M} becomes {@code 1h30m}. */
+    private static String text(Duration duration) {
+        return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
+    }
+
+    private static ReservationConfig read(JsonNode json) {
+        String after = json.path("After").asText("");
+        boolean isNever = after.isEmpty() || after.equals(NEVER);
+        long afterMs = isNever ? ReservationConfig.NEVER : Times.durationMs(after);
+        if (!isNever && (afterMs < 0 || afterMs > ReservationConfig.AFTER_MAX_MS)) {
+            throw Description.refusal(
+                    RESERVATION + ".After must be a duration such as 10m, of at most 8760h, or " + NEVER);
+        }
+        return new ReservationConfig(afterMs, json.path("ByPriority").asBoolean());
+    }
+
+    private static List<Write> atLevel(Write write, StateView view) {
+        if (!view.follows(ApplyRule.QUEUE_HAS_SETTINGS)) {
+            throw Description.refusal("reservations and weights need all servers of the region at this release:"
+                    + " upgrade the others, then try again");
+        }
+        return List.of(write);
+    }
+}

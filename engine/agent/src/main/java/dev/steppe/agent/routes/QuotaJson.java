@@ -1,0 +1,165 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.routing.Description;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.keyvalue.KeyValueTable.Row;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.DeviceNames;
+import dev.steppe.model.quota.QuotaLimit;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Quotas and their usage in Nomad's JSON. */
+final class QuotaJson {
+    static final List<Field> FIELDS = List.of(
+            Field.text("Name"),
+            Field.text("Description"),
+            Field.list(
+                    "Limits",
+                    Field.text("Region"),
+                    Field.object(
+                            "RegionLimit",
+                            Field.number("CPU"),
+                            Field.number("Cores"),
+                            Field.number("MemoryMB"),
+                            Field.number("MemoryMaxMB"),
+                            Field.list("Devices", Field.text("Name"), Field.number("Count")),
+                            Field.any("Storage"),
+                            Field.any("NodePools"),
+                            Field.any("Networks")),
+                    Field.any("VariablesLimit"),
+                    Field.computed("Hash")),
+            Field.computed("CreateIndex"),
+            Field.computed("ModifyIndex"));
+
+    private QuotaJson() {}
+
+    /** The quota that a request describes, for the region that stores it. */
+    static Quota read(Description body, String region) {
+        SortedMap<String, QuotaLimit> limits = new TreeMap<>();
+        for (JsonNode limit : body.json().path("Limits")) {
+            String name = new Description(limit).text("Region");
+            refuseUnenforced(limit);
+            if (name.isEmpty() || !limit.path("RegionLimit").isObject()) {
+                throw Description.refusal("each limit needs a Region and a RegionLimit");
+            }
+            if (limits.put(name, readLimit(limit.path("RegionLimit"))) != null) {
+                throw Description.refusal("region " + name + " has two limits; merge them");
+            }
+        }
+        QuotaLimit own = limits.remove(region);
+        if (own == null) {
+            throw Description.refusal("the quota has no limit for region " + region
+                    + ", which stores it; add one, or apply the quota in the region that it limits");
+        }
+        return new Quota(body.remark("Description"), own, limits);
+    }
+
+    /** The {@code nomad} command shows no warnings here, and a limit that is believed to hold is worse than none. */
+    private static void refuseUnenforced(JsonNode limit) {
+        List<String> names = new ArrayList<>();
+        JsonNode amounts = limit.path("RegionLimit");
+        addIfSet(names, "storage", amounts.path("Storage"));
+        addIfSet(names, "node_pool", amounts.path("NodePools"));
+        addIfSet(names, "network", amounts.path("Networks"));
+        addIfSet(names, "variables_limit", limit.path("VariablesLimit"));
+        if (!names.isEmpty()) {
+            throw Description.refusal("Steppe's quotas limit cpu, cores, memory, memory_max and devices; remove "
+                    + String.join(" and ", names) + " from the specification");
+        }
+    }
+
+    private static void addIfSet(List<String> names, String name, JsonNode value) {
+        boolean isZero = value.isObject() ? value.valueStream().allMatch(QuotaJson::isZero) : isZero(value);
+        if (!isZero) {
+            names.add(name);
+        }
+    }
+
+    private static boolean isZero(JsonNode value) {
+        return value.isNull() || (value.isNumber() ? value.asDouble() == 0 : !value.isValueNode() && value.isEmpty());
+    }
+
+    private static QuotaLimit readLimit(JsonNode json) {
+        SortedMap<String, Integer> devices = new TreeMap<>();
+        for (JsonNode device : json.path("Devices")) {
+            String name = new Description(device).remark("Name");
+            if (devices.put(name, amount(device, "Count")) != null) {
+                throw Description.refusal("device " + name + " has two limits; keep one");
+            }
+        }
+        try {
+            return new QuotaLimit(
+                    amount(json, "CPU"),
+                    amount(json, "Cores"),
+                    amount(json, "MemoryMB"),
+                    amount(json, "MemoryMaxMB"),
+                    devices);
+        } catch (IllegalArgumentException invalid) {
+            throw Description.refusal(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static int amount(JsonNode json, String field) {
+        if (json.hasNonNull(field) && !json.path(field).canConvertToInt()) {
+            throw Description.refusal(field + " must be -1 to " + Integer.MAX_VALUE);
+        }
+        return json.path(field).asInt();
+    }
+
+    static ObjectNode specification(Row<String, Quota> row, String region) {
+        Quota quota = row.value();
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        ArrayNode limits = node.put("Name", row.key())
+                .put("Description", quota.description())
+                .putArray("Limits");
+        SortedMap<String, QuotaLimit> byRegion = new TreeMap<>(quota.otherRegions());
+        byRegion.put(region, quota.limit());
+        byRegion.forEach((name, limit) -> {
+            ObjectNode amounts = amountsIn(limits.addObject(), name)
+                    .put("CPU", limit.cpuMhz())
+                    .put("Cores", limit.coreCount())
+                    .put("MemoryMB", limit.memoryMb())
+                    .put("MemoryMaxMB", limit.memoryMaxMb());
+            ArrayNode devices = amounts.putArray("Devices");
+            limit.devices()
+                    .forEach((device, count) ->
+                            devices.addObject().put("Name", device).put("Count", count));
+        });
+        return node.put("CreateIndex", row.createIndex()).put("ModifyIndex", row.modifyIndex());
+    }
+
+    /** Fractions of devices are rounded up. {@code index}: the last change that may have concerned the usage. */
+    static ObjectNode usage(Row<String, Quota> row, String region, Usage used, long index) {
+        ObjectNode node = JsonNodeFactory.instance.objectNode().put("Name", row.key());
+        ObjectNode amounts = amountsIn(node.putObject("Used").putObject(hashOf(region)), region)
+                .put("CPU", used.cpuMhz())
+                .put("Cores", used.coreCount())
+                .put("MemoryMB", used.memoryMb())
+                .put("MemoryMaxMB", used.memoryMaxMb());
+        ArrayNode devices = amounts.putArray("Devices");
+        for (String name : row.value().limit().devices().keySet()) {
+            long count = -Math.floorDiv(-DeviceNames.thousandthsIn(used, name), Usage.WHOLE_DEVICE);
+            devices.addObject().put("Name", name).put("Count", count);
+        }
+        return node.put("CreateIndex", row.createIndex()).put("ModifyIndex", index);
+    }
+
+    private static ObjectNode amountsIn(ObjectNode limit, String region) {
+        return limit.put("Region", region).put("Hash", hashOf(region)).putObject("RegionLimit");
+    }
+
+    /** The key by which clients find the usage of a limit; a quota has one limit for each region. */
+    private static String hashOf(String region) {
+        return Base64.getEncoder().encodeToString(region.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,179 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.IdPrefix;
+import dev.steppe.agent.api.JobWriter;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.Prefixes;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.variable.VariablePath;
+import dev.steppe.fsm.Namespaces;
+import dev.steppe.jobspec.PublicIds;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.volume.Volume;
+import dev.steppe.state.StateContent;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** The route that finds rows by the beginning of their id. */
+final class SearchRoutes {
+    /** Matches of each kind in an answer. */
+    private static final int MATCHES_MAX = 20;
+
+    private static final int BAD_REQUEST = 400;
+    /** What the context {@code all} searches. */
+    private static final List<String> KINDS = List.of("jobs", "allocs", "evals", "deployment", "nodes");
+    /** Searched only in their own context. */
+    private static final List<String> NAMED_KINDS =
+            List.of("namespaces", "node_pools", "quotas", "vars", "volumes", "host_volumes");
+
+    static final Field ALLOW_STALE = Field.inert("AllowStale", "the server that takes a search answers it");
+
+    private SearchRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(Route.write(
+                        "PUT",
+                        "/v1/search",
+                        "finds rows by the beginning of their id",
+                        "SearchResult",
+                        SearchRoutes::search)
+                .reading(Field.text("Prefix"), Field.text("Context"), ALLOW_STALE));
+    }
+
+    private static CompletionStage<Written> search(Call call) {
+        JsonNode body = call.json();
+        String prefix = body.path("Prefix").asText();
+        String context = context(
+                body.path("Context"),
+                Stream.concat(KINDS.stream(), NAMED_KINDS.stream()).toList());
+        RegionState state = call.region().feed().state();
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        ObjectNode matches = node.putObject("Matches");
+        ObjectNode truncations = node.putObject("Truncations");
+        boolean isId = !prefix.isEmpty() && prefix.replace("-", "").chars().allMatch(HexFormat::isHexDigit);
+        for (String kind : context.equals("all") ? KINDS : List.of(context)) {
+            if (isId || kind.equals("jobs") || NAMED_KINDS.contains(kind)) {
+                ArrayNode found = matches.putArray(kind);
+                if (kind.equals("jobs")) {
+                    jobs(call, state, prefix, found);
+                } else if (NAMED_KINDS.contains(kind)) {
+                    names(kind, call.query().namespace(), state)
+                            .filter(name -> name.startsWith(prefix))
+                            .limit(MATCHES_MAX + 1)
+                            .forEach(found::add);
+                } else {
+                    rows(kind, Prefixes.of(prefix, call), call.query().namespace(), state, found);
+                }
+                truncations.put(kind, found.size() > MATCHES_MAX);
+                while (found.size() > MATCHES_MAX) {
+                    found.remove(found.size() - 1);
+                }
+            }
+        }
+        long index = state.view().index();
+        return CompletableFuture.completedFuture(new Written(index, node.put("Index", index)));
+    }
+
+    /** The context that {@code field} names: one of {@code kinds}, or {@code all}. */
+    static String context(JsonNode field, List<String> kinds) {
+        String context = field.asText("");
+        if (!context.isEmpty() && !context.equals("all") && !kinds.contains(context)) {
+            throw new RequestRefused(BAD_REQUEST, "Context must be all or one of " + String.join(", ", kinds));
+        }
+        return context.isEmpty() ? "all" : context;
+    }
+
+    private static boolean isIn(String namespace, String own) {
+        return namespace.equals("*") || namespace.equals(own);
+    }
+
+    private static Stream<String> names(String kind, String namespace, RegionState state) {
+        return switch (kind) {
+            case "namespaces" -> Namespaces.names(state.view()).stream();
+            case "node_pools" -> NodePoolRoutes.pools(state.view()).keySet().stream();
+            case "quotas" -> Quota.TABLE.keys(state.view()).stream();
+            case "vars" ->
+                state.view().keyValues(VariablePath.TABLE, "", Integer.MAX_VALUE).stream()
+                        .map(row -> VariablePath.ofKey(row.key()))
+                        .filter(path -> isIn(namespace, path.namespace()))
+                        .map(VariablePath::path);
+            default ->
+                state.view().volumes().stream()
+                        .filter(volume -> (volume.kind() == Volume.Kind.HOST) == kind.equals("host_volumes"))
+                        .filter(volume -> isIn(namespace, volume.namespace()))
+                        .map(Volume::id);
+        };
+    }
+
+    private static void jobs(Call call, RegionState state, String prefix, ArrayNode found) {
+        JobWriter writer = new JobWriter(state.rows());
+        String namespace = call.query().namespace();
+        StateContent content = state.view().content();
+        for (int at = content.jobFrom(0); at != StateContent.NONE; at = content.jobFrom(at + 1)) {
+            JobKey key = content.jobKeyAt(at);
+            boolean isNamed = isIn(namespace, key.namespace());
+            if (isNamed && key.id().startsWith(prefix) && found.size() <= MATCHES_MAX && writer.newest(key) != null) {
+                found.add(key.id());
+            }
+        }
+    }
+
+    private static void rows(String kind, IdPrefix prefix, String namespace, RegionState state, ArrayNode found) {
+        PublicIds ids = state.rows().ids();
+        StateContent content = state.view().content();
+        switch (kind) {
+            case "allocs" -> {
+                for (int at = content.allocationFrom(0);
+                        at != StateContent.NONE && found.size() <= MATCHES_MAX;
+                        at = content.allocationFrom(at + 1)) {
+                    if (prefix.matches(content.allocationAt(at).id())
+                            && isIn(
+                                    namespace,
+                                    content.allocationAt(at).slot().job().namespace())) {
+                        found.add(ids.text(content.allocationAt(at).id()));
+                    }
+                }
+            }
+            case "evals" -> {
+                for (int at = content.evaluationFrom(0);
+                        at != StateContent.NONE && found.size() <= MATCHES_MAX;
+                        at = content.evaluationFrom(at + 1)) {
+                    if (prefix.matchesEvaluation(content.evaluationAt(at).id())
+                            && isIn(namespace, content.evaluationAt(at).job().namespace())) {
+                        found.add(ids.evaluationText(content.evaluationAt(at).id()));
+                    }
+                }
+            }
+            case "deployment" -> {
+                for (int at = content.deploymentFrom(0);
+                        at != StateContent.NONE && found.size() <= MATCHES_MAX;
+                        at = content.deploymentFrom(at + 1)) {
+                    if (prefix.matchesDeployment(content.deploymentAt(at).id())
+                            && isIn(namespace, content.deploymentAt(at).job().namespace())) {
+                        found.add(ids.deploymentText(content.deploymentAt(at).id()));
+                    }
+                }
+            }
+            default -> {
+                for (int ordinal = 0; ordinal < content.nodeCount() && found.size() <= MATCHES_MAX; ordinal++) {
+                    String nodeId = content.nodeAt(ordinal).node().id();
+                    if (prefix.matchesNode(nodeId)) {
+                        found.add(ids.nodeText(nodeId));
+                    }
+                }
+            }
+        }
+    }
+}

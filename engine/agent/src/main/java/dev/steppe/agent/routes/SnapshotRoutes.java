@@ -1,0 +1,158 @@
+package dev.steppe.agent.routes;
+
+import dev.steppe.agent.http.ApiPaths;
+import dev.steppe.agent.http.BlockingStreams;
+import dev.steppe.agent.http.HttpServer;
+import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Answers;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.snapshot.SnapshotUpload;
+import dev.steppe.agent.snapshot.SnapshotWriter;
+import dev.steppe.agent.state.Region;
+import dev.steppe.agent.variable.VariablePath;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.runtime.NamedThreads;
+import dev.steppe.state.StateView;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Saves and restores the state of a region. Each request takes a thread of its own, so few run at a time. */
+final class SnapshotRoutes {
+
+    private static final int SAVES_MAX = 4;
+    /** A restore has the present state, the image and its rows in memory, and rows take several times their image. */
+    private static final long STATE_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    /** What gzip and tar add to a state that cannot be compressed is far less. */
+    private static final long ARCHIVE_MAX_BYTES = STATE_MAX_BYTES + STATE_MAX_BYTES / 8;
+    /** A region that is lost went on after the save, unknown how far; it cannot have kept up a higher rate. */
+    private static final long LOST_ENTRIES_PER_MS = 10;
+    /** Keeps a wrong clock from using up the indexes. */
+    private static final long AGE_MAX_MS = TimeUnit.DAYS.toMillis(365);
+
+    private static final int BAD_REQUEST = 400;
+    private static final int TOO_MANY = 429;
+    private static final int ERROR = 500;
+
+    private final LongSupplier wallClock;
+    private final ThreadFactory threads = new NamedThreads("api-snapshot", HaltSwitch.log());
+    private final Semaphore saves = new Semaphore(SAVES_MAX);
+    private final Semaphore restores = new Semaphore(1);
+
+    /** {@code wallClock} in Unix milliseconds. */
+    SnapshotRoutes(LongSupplier wallClock) {
+        this.wallClock = wallClock;
+    }
+
+    /** Blocks, and returns what ends the response. */
+    @FunctionalInterface
+    private interface Transfer {
+        Runnable run() throws IOException;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                new Route(
+                        "GET",
+                        ApiPaths.REGION_SNAPSHOT,
+                        "saves the state of the region, as a tar archive in gzip",
+                        List.of(),
+                        "",
+                        new Route.Streaming((call, exchange) -> start(saves, exchange, () -> save(call, exchange)))),
+                new Route(
+                        "PUT",
+                        ApiPaths.REGION_SNAPSHOT,
+                        "replaces the state of the region by the saved one in the body",
+                        List.of(),
+                        "",
+                        new Route.Streaming(
+                                (call, exchange) -> start(restores, exchange, () -> restore(call, exchange)))));
+    }
+
+    private void start(Semaphore permits, Exchange exchange, Transfer transfer) {
+        if (!permits.tryAcquire()) {
+            throw new RequestRefused(
+                    TOO_MANY, "this server is busy with other snapshots: try again when they are done");
+        }
+        threads.newThread(() -> run(permits, exchange, transfer).run()).start();
+    }
+
+    /** Frees the permit before the response ends, so that the client's next request finds it. */
+    private static Runnable run(Semaphore permits, Exchange exchange, Transfer transfer) {
+        try {
+            return transfer.run();
+        } catch (IOException fault) {
+            return () -> exchange.answer(Answer.text(ERROR, "the server cannot keep the snapshot: " + fault));
+        } catch (RuntimeException fault) {
+            return () -> exchange.answer(Answers.refusal(fault));
+        } finally {
+            permits.release();
+        }
+    }
+
+    private Runnable save(Call call, Exchange exchange) throws IOException {
+        Region region = call.region();
+        StateView view = call.query().flag("stale")
+                ? region.access().view()
+                : SnapshotSubmission.await(region.newestState()).view();
+        long term = region.access().status().term() + view.shift().term();
+        SnapshotWriter writer = new SnapshotWriter(region.name(), view, term, wallClock.getAsLong());
+        HttpServer.Stream stream = exchange.stream(
+                "application/x-gzip", Map.of("Digest", writer.digest(), "X-Nomad-Index", Long.toString(view.index())));
+        try {
+            writer.writeTo(BlockingStreams.of(stream));
+            return stream::end;
+        } catch (IOException clientGone) {
+            return stream::fail;
+        }
+    }
+
+    /** Nothing reaches the log before the whole file was verified. */
+    private Runnable restore(Call call, Exchange exchange) throws IOException {
+        Region region = call.region();
+        HttpServer.Upload body = exchange.upload();
+        InputStream archive =
+                body == null ? InputStream.nullInputStream() : BlockingStreams.of(body, ARCHIVE_MAX_BYTES);
+        try (SnapshotUpload upload = SnapshotUpload.receive(archive, STATE_MAX_BYTES)) {
+            if (!upload.region().equals(region.name())) {
+                throw new OperatingFault("the snapshot is of region " + upload.region() + ", and this is region "
+                        + region.name() + ": send it to a server of its own region");
+            }
+            Preview preview = preview(region, upload.load());
+            long ageMs = Math.max(0, Math.min(AGE_MAX_MS, wallClock.getAsLong() - upload.savedAtMs()));
+            long index = new SnapshotSubmission(region).restore(upload, preview.index() + ageMs * LOST_ENTRIES_PER_MS);
+            log(System.Logger.Level.INFO, "region " + region.name() + " was restored to entry " + preview.index());
+            preview.warnings().forEach(warning -> log(System.Logger.Level.WARNING, warning));
+            return () ->
+                    exchange.answer(Answers.written(new Route.Written(index, null), call.query(), preview.warnings()));
+        } catch (OperatingFault fault) {
+            throw new RequestRefused(BAD_REQUEST, "failed to restore from snapshot: " + fault.getMessage());
+        }
+    }
+
+    /** What is needed of a loaded state, which is not kept while the servers load their own. */
+    private record Preview(long index, List<String> warnings) {}
+
+    private static Preview preview(Region region, StateView state) {
+        try {
+            region.access().variables().checkKeys(state.keyValues(VariablePath.TABLE, "", Integer.MAX_VALUE));
+            return new Preview(state.index(), List.of());
+        } catch (OperatingFault fault) {
+            return new Preview(
+                    state.index(), List.of("the restored variables cannot be read yet: " + fault.getMessage()));
+        }
+    }
+
+    private static void log(System.Logger.Level level, String message) {
+        System.getLogger("dev.steppe").log(level, "{0}", message);
+    }
+}

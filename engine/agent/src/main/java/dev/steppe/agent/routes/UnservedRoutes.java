@@ -1,0 +1,90 @@
+package dev.steppe.agent.routes;
+
+import dev.steppe.agent.http.Content;
+import dev.steppe.agent.http.HttpServer;
+import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.routing.Route;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The routes of Nomad's API that Steppe does not serve. They stand in the table of routes, behind those that are
+ * served, so that none is mistaken for a job with a slash in its id or for a wrong method.
+ */
+final class UnservedRoutes {
+    private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
+    private static final int NOT_IMPLEMENTED = 501;
+
+    /** Paths with a common beginning, and the feature behind those of them that have no route. */
+    private record Family(String prefix, String feature) {}
+
+    private static final String SERVICES = "service discovery";
+    private static final String CSI = "the management of CSI volumes";
+
+    private static final List<Family> FAMILIES = List.of(
+            new Family("/v1/client/", "this request to a client"),
+            new Family("/v1/allocation/", "this request for an allocation"),
+            new Family("/v1/deployment/", "this request for a deployment"),
+            new Family("/v1/job/", "this request for a job"),
+            new Family("/v1/node/", "this request for a node"),
+            new Family("/v1/volume", "this request for a volume"),
+            new Family("/v1/plugin", "this request for a plugin"),
+            new Family("/v1/service", SERVICES),
+            new Family("/v1/scaling/", "scaling policies"),
+            new Family("/v1/sentinel/", "Sentinel policies"),
+            new Family("/v1/recommendation", "recommendations"),
+            new Family("/v1/agent/", "this request to an agent"),
+            new Family("/v1/operator/", "this request of operators"),
+            new Family("/.well-known/", "workload identities"),
+            new Family("/ui", "a web interface"));
+
+    private UnservedRoutes() {}
+
+    static List<Route> routes() {
+        List<Route> routes = new ArrayList<>();
+        add(routes, SERVICES, "GET /v1/job/{job}/services", "GET /v1/allocation/{id}/services");
+        add(routes, "the statuses of jobs; use /v1/jobs", "GET /v1/jobs/statuses", "PUT /v1/jobs/statuses");
+        add(routes, "checks at this path; use /v1/client/allocation/ID/checks", "GET /v1/allocation/{id}/checks");
+        add(routes, "changes of a client's servers; edit its configuration", "PUT /v1/agent/servers");
+        add(routes, "changes of planners at run time; edit the configuration", "PUT /v1/agent/schedulers/config");
+        add(routes, CSI, "PUT /v1/volume/csi/{id}", "PUT /v1/volumes");
+        return routes;
+    }
+
+    private static void add(List<Route> routes, String feature, String... requests) {
+        for (String request : requests) {
+            int space = request.indexOf(' ');
+            routes.add(new Route(
+                    request.substring(0, space),
+                    request.substring(space + 1),
+                    feature,
+                    List.of(),
+                    "",
+                    new Route.Unserved()));
+        }
+    }
+
+    /** The response for one of {@link #routes}. */
+    static HttpServer.Answer response(Route route) {
+        return notServed(route.summary());
+    }
+
+    /** The response for a path that has no route at all. */
+    static HttpServer.Answer response(String path) {
+        if (path.startsWith("/v1/acl/")) {
+            return Answer.text(BAD_REQUEST, "ACL support disabled"); // As Nomad without ACLs; tools match on it.
+        }
+        for (Family family : FAMILIES) {
+            if (path.startsWith(family.prefix())) {
+                return notServed(family.feature());
+            }
+        }
+        return new HttpServer.Answer(NOT_FOUND, "", Map.of(), Content.NONE);
+    }
+
+    private static HttpServer.Answer notServed(String feature) {
+        return Answer.text(NOT_IMPLEMENTED, "Steppe does not serve " + feature);
+    }
+}

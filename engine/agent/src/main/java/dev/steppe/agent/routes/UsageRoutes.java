@@ -1,0 +1,100 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.api.NodeWriter;
+import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.http.ServedElsewhere;
+import dev.steppe.agent.routing.Answers;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.state.NodeClient;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.client.ClientRuntime;
+import dev.steppe.jobspec.NomadVersion;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Routes that show what allocations and nodes use. The client of the node measures it. */
+final class UsageRoutes {
+    private static final int NOT_FOUND = 404;
+    private static final int UNAVAILABLE = 503;
+
+    private UsageRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                new Route(
+                        "GET",
+                        "/v1/client/allocation/{id}/stats",
+                        "shows what an allocation uses",
+                        List.of(),
+                        "AllocationStats",
+                        new Route.Later(call -> answer(call, allocation(call)))),
+                new Route(
+                        "GET",
+                        "/v1/client/stats",
+                        "shows what a node uses",
+                        List.of("node_id"),
+                        "NodeStats",
+                        new Route.Later(call -> answer(call, node(call)))));
+    }
+
+    private static CompletionStage<Answer> answer(Call call, CompletionStage<JsonNode> usage) {
+        return usage.thenApply(json -> Answers.json(Answers.OK, json, call.query(), Map.of()));
+    }
+
+    private static CompletionStage<JsonNode> allocation(Call call) {
+        AllocationId id = call.region().ids().allocation(call.path("id"));
+        NodeClient client = id == null ? null : call.region().access().clientOf(id);
+        if (id != null && client != null) {
+            ClientRuntime runtime = client.runtime();
+            return runtime.measureTasks(id).thenApply(tasks -> UsageWriter.allocation(tasks, coreMhz(runtime)));
+        }
+        Allocation row = TaskRoutes.row(call);
+        NodeRow node = call.region().access().view().node(row.nodeId());
+        if (node == null || !NodeWriter.isSimulated(node.node())) {
+            throw unreachable();
+        }
+        return CompletableFuture.completedFuture(UsageWriter.simulatedAllocation(row));
+    }
+
+    private static CompletionStage<JsonNode> node(Call call) {
+        String wanted = call.query().text("node_id");
+        for (NodeClient client : call.region().access().clients()) {
+            ClientRuntime runtime = client.runtime();
+            if (wanted.isEmpty()
+                    || wanted.equals(call.region().ids().nodeText(runtime.node().id()))) {
+                return runtime.measureMachine().thenApply(machine -> UsageWriter.machine(machine, coreMhz(runtime)));
+            }
+        }
+        RegionState state = call.region().feed().state();
+        NodeRow row = NodeRoutes.named(wanted, state);
+        if (row == null) {
+            throw new RequestRefused(NOT_FOUND, "Unknown node " + call.query().text("node_id"));
+        }
+        String address = row.node().attributes().get(NodeClient.ADDRESS_ATTRIBUTE);
+        if (address != null && !row.node().attributes().containsKey(NomadVersion.VERSION_ATTRIBUTE)) {
+            throw new RequestRefused(UNAVAILABLE, "the client of the node is too old to measure that: upgrade it");
+        } else if (address != null) {
+            throw new ServedElsewhere(address);
+        } else if (!NodeWriter.isSimulated(row.node())) {
+            throw unreachable();
+        }
+        return CompletableFuture.completedFuture(UsageWriter.simulatedMachine(row, state.view()));
+    }
+
+    private static RequestRefused unreachable() {
+        return new RequestRefused(
+                UNAVAILABLE, "only the client of the node can measure that, and it cannot be reached");
+    }
+
+    private static int coreMhz(ClientRuntime runtime) {
+        return runtime.node().equipment().cores().coreMhz();
+    }
+}

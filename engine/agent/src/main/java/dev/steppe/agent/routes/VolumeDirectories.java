@@ -1,0 +1,175 @@
+package dev.steppe.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.http.ApiPaths;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.NodeClient;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.client.ClientRuntime;
+import dev.steppe.model.node.NodeRow;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * The directories of host volumes, which the clients of their nodes keep: in this process, or behind the API of another
+ * agent.
+ */
+final class VolumeDirectories {
+    private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
+    private static final String PATH = ApiPaths.CLIENT + "volume/";
+
+    private VolumeDirectories() {}
+
+    /** What servers ask the client of a node. */
+    static List<Route> routes() {
+        return List.of(
+                Route.write(
+                                "PUT",
+                                PATH + "{volume}",
+                                "lets jobs use a directory of this node; for servers",
+                                "VolumeDirectory",
+                                call -> add(
+                                                client(call),
+                                                call.path("volume"),
+                                                call.query().text("name"),
+                                                path(call))
+                                        .thenApply(VolumeDirectories::written))
+                        .with("node_id", "name", "path"),
+                Route.write(
+                                "DELETE",
+                                PATH + "{volume}",
+                                "ends the use of a directory of this node; for servers",
+                                "VolumeDirectory",
+                                call -> remove(client(call), call.path("volume"))
+                                        .thenApply(unused -> written("")))
+                        .with("node_id"));
+    }
+
+    private static String path(Call call) {
+        return call.query().text("path");
+    }
+
+    private static Written written(String path) {
+        return new Written(0, JsonNodeFactory.instance.objectNode().put("HostPath", path));
+    }
+
+    private static ClientRuntime client(Call call) {
+        NodeClient client = call.region().access().client(call.query().text("node_id"));
+        if (client == null) {
+            throw new RequestRefused(NOT_FOUND, "the node is not on the machine of this agent");
+        }
+        return client.runtime();
+    }
+
+    private static CompletionStage<String> add(ClientRuntime client, String id, String name, String path) {
+        return client.addVolume(id, name, path).exceptionally(fault -> {
+            throw refusal(fault);
+        });
+    }
+
+    private static CompletionStage<Void> remove(ClientRuntime client, String id) {
+        return client.removeVolume(id).exceptionally(fault -> {
+            throw refusal(fault);
+        });
+    }
+
+    private static RuntimeException refusal(Throwable fault) {
+        Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        return cause instanceof OperatingFault known
+                ? new RequestRefused(BAD_REQUEST, String.valueOf(known.getMessage()))
+                : new CompletionException(cause);
+    }
+
+    /** Whether a client can keep directories for the node; simulated nodes have none. */
+    static boolean hasClient(Call call, NodeRow node) {
+        return call.region().access().client(node.node().id()) != null
+                || !address(node).isEmpty();
+    }
+
+    static String address(NodeRow node) {
+        return node.node().attributes().getOrDefault(NodeClient.ADDRESS_ATTRIBUTE, "");
+    }
+
+    /** The node in a pool that has the fewest volumes, and none called {@code name}. */
+    static Optional<NodeRow> choose(Call call, RegionState state, String pool, String name) {
+        return IntStream.range(0, state.view().nodeCount())
+                .mapToObj(state.view()::nodeAt)
+                .filter(node -> node.isReady()
+                        && hasClient(call, node)
+                        && (pool.isEmpty() || pool.equals(node.node().nodePool()))
+                        && !node.node().equipment().volumes().containsKey(name))
+                .min(Comparator.comparingInt(
+                        node -> node.node().equipment().volumes().size()));
+    }
+
+    /**
+     * Lets the node's client offer a directory to jobs.
+     *
+     * @param path empty to make one
+     * @return where it is
+     */
+    static CompletionStage<String> add(Call call, NodeRow node, String id, String name, String path) {
+        NodeClient own = call.region().access().client(node.node().id());
+        if (own != null) {
+            return add(own.runtime(), id, name, path);
+        }
+        String query = "&name=" + encoded(name) + "&path=" + encoded(path);
+        return call.regions()
+                .changeAt(address(node), "PUT", remotePath(node, id) + query)
+                .handle((answer, fault) -> {
+                    if (fault != null) {
+                        throw unreached(node, fault);
+                    }
+                    return answer == null ? path : answer.path("HostPath").asText(path);
+                });
+    }
+
+    /** Ends {@link #add}. */
+    static CompletionStage<Void> remove(Call call, NodeRow node, String id) {
+        NodeClient own = call.region().access().client(node.node().id());
+        if (own != null) {
+            return remove(own.runtime(), id);
+        }
+        if (address(node).isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletionStage<JsonNode> changed = call.regions().changeAt(address(node), "DELETE", remotePath(node, id));
+        return changed.handle((answer, fault) -> {
+            if (fault != null) {
+                throw unreached(node, fault);
+            }
+            return null;
+        });
+    }
+
+    private static RuntimeException unreached(NodeRow node, Throwable fault) {
+        Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        return cause instanceof RequestRefused refused
+                ? refused
+                : new RequestRefused(
+                        BAD_REQUEST,
+                        "node " + node.node().name() + " does not answer (" + cause.getMessage()
+                                + "): start its agent, and try again");
+    }
+
+    private static String remotePath(NodeRow node, String id) {
+        return PATH + encoded(id) + "?node_id=" + encoded(node.node().id());
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+}

@@ -1,0 +1,101 @@
+package dev.steppe.agent.routing;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.http.Content;
+import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.Query;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Found;
+import dev.steppe.base.OperatingFault;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+
+/** Puts results into the form of an HTTP answer: JSON for objects, plain text for errors. */
+public final class Answers {
+    public static final int OK = 200;
+    private static final int ERROR = 500;
+    private static final String JSON = "application/json";
+    private static final ObjectWriter COMPACT = new ObjectMapper().writer();
+    private static final ObjectWriter PRETTY = COMPACT.withDefaultPrettyPrinter();
+
+    private Answers() {}
+
+    /** A result of a read; {@code hasLeader}: whether the region has one. */
+    static Answer found(Found found, Query query, boolean hasLeader) {
+        Found.Body body = found.body().get();
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("X-Nomad-Index", Long.toString(found.index()));
+        headers.put("X-Nomad-LastContact", "0");
+        headers.put("X-Nomad-KnownLeader", Boolean.toString(hasLeader));
+        if (!body.nextToken().isEmpty()) {
+            headers.put("X-Nomad-NextToken", body.nextToken());
+        }
+        return found.isMissing()
+                ? new Answer(
+                        found.status(),
+                        Answer.TEXT,
+                        headers,
+                        Content.of(body.json().asText()))
+                : json(OK, body.json(), query, headers);
+    }
+
+    /** The outcome of a change. {@code warnings} go into a header, and into the body if that has a field for them. */
+    public static Answer written(Written written, Query query, List<String> warnings) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        if (written.index() != 0) {
+            headers.put("X-Nomad-Index", Long.toString(written.index()));
+        }
+        JsonNode body = written.body();
+        if (!warnings.isEmpty()) {
+            headers.put("X-Nomad-Warnings", String.join("; ", warnings));
+            if (body instanceof ObjectNode object && object.has("Warnings")) {
+                String all = object.path("Warnings").asText() + "\n" + String.join("\n", warnings);
+                object.put("Warnings", all.strip());
+            }
+        }
+        return body == null
+                ? new Answer(written.status(), "", headers, Content.NONE)
+                : json(written.status(), body, query, headers);
+    }
+
+    public static Answer json(int status, JsonNode body, Query query, Map<String, String> headers) {
+        return new Answer(status, JSON, headers, Content.of(jsonBytes(body, isPretty(query))));
+    }
+
+    static boolean isPretty(Query query) {
+        return query.has("pretty") && !query.text("pretty").equals("0");
+    }
+
+    public static byte[] jsonBytes(JsonNode body, boolean isPretty) {
+        try {
+            return (isPretty ? PRETTY : COMPACT).writeValueAsBytes(body);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a tree of plain values cannot be written", e);
+        }
+    }
+
+    /** The answer to a request whose handling threw. */
+    public static Answer refusal(Throwable fault) {
+        RequestRefused refused = refused(fault);
+        return Answer.text(refused.status(), refused.sentence());
+    }
+
+    /** Why a request was not carried out. What is no refusal is a fault of ours, and is logged. */
+    public static RequestRefused refused(Throwable fault) {
+        Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        if (cause instanceof RequestRefused refused) {
+            return refused;
+        } else if (cause instanceof OperatingFault known) {
+            return new RequestRefused(ERROR, String.valueOf(known.getMessage()));
+        }
+        System.getLogger("dev.steppe").log(System.Logger.Level.ERROR, "a request failed", cause);
+        return new RequestRefused(ERROR, "internal error: " + cause);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.steppe.agent.routing;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.api.ApiSchemas;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The OpenAPI document of the API, made of the table of routes. The schemas of the objects stand in a resource, and
+ * tests hold every answer against them.
+ */
+public final class OpenApi {
+    private static final List<String> OF_READS = List.of("index", "wait", "stale");
+
+    private final List<Route> routes;
+    private final JsonNode schemas;
+
+    /** The document of {@code routes} and of its own one. */
+    public OpenApi(List<Route> routes) {
+        List<Route> all = new ArrayList<>(routes);
+        all.add(route());
+        this.routes = List.copyOf(all);
+        schemas = ApiSchemas.schemas();
+    }
+
+    /** Serves the document. */
+    public Route route() {
+        return Route.report("/v1/openapi.json", "describes this API", "OpenApi", call -> document());
+    }
+
+    ObjectNode document() {
+        ObjectNode root = JsonNodeFactory.instance.objectNode();
+        root.put("openapi", "3.0.3");
+        root.putObject("info")
+                .put("title", "Steppe")
+                .put("version", "1")
+                .put("description", "A part of Nomad's HTTP API. Every PUT may also be sent as POST.");
+        ObjectNode paths = root.putObject("paths");
+        for (Route route : routes) {
+            ObjectNode path = paths.withObjectProperty(route.path());
+            path.set(route.method().toLowerCase(Locale.ROOT), operation(route));
+        }
+        root.putObject("components").set("schemas", schemas);
+        return root;
+    }
+
+    private static ObjectNode operation(Route route) {
+        ObjectNode operation = JsonNodeFactory.instance.objectNode();
+        operation.put("summary", route.summary());
+        ArrayNode parameters = operation.putArray("parameters");
+        for (String segment : route.path().split("/", -1)) {
+            if (segment.startsWith("{")) {
+                parameter(parameters, segment.substring(1, segment.length() - 1), "path");
+            }
+        }
+        parameter(parameters, "region", "query");
+        parameter(parameters, "namespace", "query");
+        if (route.endpoint() instanceof Route.Read) {
+            OF_READS.forEach(name -> parameter(parameters, name, "query"));
+        }
+        route.inputs().parameters().forEach(name -> parameter(parameters, name, "query"));
+        if (!route.inputs().fields().isEmpty()) {
+            operation
+                    .putObject("requestBody")
+                    .putObject("content")
+                    .putObject("application/json")
+                    .set("schema", schema(route.inputs().fields()));
+        }
+        ObjectNode responses = operation.putObject("responses");
+        ObjectNode done = responses.putObject("200").put("description", "done");
+        if (!route.result().isEmpty()) {
+            done.putObject("content").putObject("application/json").set("schema", ApiSchemas.schema(route.result()));
+        }
+        responses.putObject("default").put("description", "refused; the text says why");
+        return operation;
+    }
+
+    private static void parameter(ArrayNode parameters, String name, String place) {
+        ObjectNode parameter = parameters.addObject().put("name", name).put("in", place);
+        parameter.put("required", place.equals("path"));
+        parameter.putObject("schema").put("type", "string");
+    }
+
+    /** The schema of an object with {@code fields}. */
+    private static ObjectNode schema(List<Field> fields) {
+        ObjectNode object = JsonNodeFactory.instance.objectNode().put("type", "object");
+        for (Field field : fields) {
+            ObjectNode schema = field.type() == Field.Type.OBJECT ? schema(field.fields()) : object.objectNode();
+            if (field.type() != Field.Type.ANY) {
+                schema.put("type", field.type().name().toLowerCase(Locale.ROOT));
+            }
+            if (field.type() == Field.Type.ARRAY) {
+                schema.set("items", field.fields().isEmpty() ? object.objectNode() : schema(field.fields()));
+            }
+            switch (field.use()) {
+                case READ -> {}
+                case PATH -> schema.put("description", "the same as " + field.detail() + " in the path");
+                case QUERY -> schema.put("description", "the same as " + field.detail() + " in the query");
+                case WARNED, INERT -> schema.put("description", "no effect: " + field.detail());
+            }
+            object.withObjectProperty("properties").set(field.name(), schema);
+        }
+        return object;
+    }
+}

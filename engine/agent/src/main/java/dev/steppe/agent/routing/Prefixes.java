@@ -1,0 +1,23 @@
+package dev.steppe.agent.routing;
+
+import dev.steppe.agent.api.IdPrefix;
+import dev.steppe.agent.http.RequestRefused;
+
+/** Reads the parameter {@code prefix} of lists whose rows have identifiers in the form of a UUID. */
+public final class Prefixes {
+    private static final int ERROR = 500;
+
+    private Prefixes() {}
+
+    public static IdPrefix of(Call call) {
+        return of(call.query().text("prefix"), call);
+    }
+
+    public static IdPrefix of(String text, Call call) {
+        try {
+            return IdPrefix.of(text, call.region().ids());
+        } catch (IllegalArgumentException refusal) {
+            throw new RequestRefused(ERROR, "index error: " + refusal.getMessage());
+        }
+    }
+}

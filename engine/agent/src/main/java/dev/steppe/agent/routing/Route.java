@@ -1,0 +1,126 @@
+package dev.steppe.agent.routing;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.http.HttpServer;
+import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One method of one path, what it does, and what it answers. Requests are dispatched from these, and the OpenAPI
+ * document is made of them.
+ *
+ * @param method {@code GET}, {@code PUT} (which stands for {@code POST} as well) or {@code DELETE}
+ * @param path with parameters in braces, such as {@code /v1/job/{job}/plan}
+ * @param summary one clause for the documentation
+ * @param inputs the parameters of the query and the fields of the body that it reads; any other is rejected
+ * @param result schema of the answer; ends with {@code []} if it is a list, empty if it has no body
+ * @param endpoint computes the answer
+ */
+public record Route(String method, String path, String summary, Inputs inputs, String result, Endpoint endpoint) {
+    /** A route that reads {@code parameters} of the query, and no body. */
+    public Route(
+            String method, String path, String summary, List<String> parameters, String result, Endpoint endpoint) {
+        this(method, path, summary, Inputs.NONE.withParameters(parameters), result, endpoint);
+    }
+
+    /** How a route answers. */
+    public sealed interface Endpoint {}
+
+    /**
+     * Reads a state; may wait for a change. Must be quick, except for the body.
+     *
+     * @param tables equal requests share an answer until one of these changes; empty if they never do
+     */
+    public record Read(BiFunction<Call, RegionState, Found> read, Set<Table> tables) implements Endpoint {}
+
+    /** Answers at once, about the server rather than the state. */
+    public record Report(Function<Call, JsonNode> report) implements Endpoint {}
+
+    /** Answers at once, in another form than JSON or with another status than 200. */
+    public record Whole(Function<Call, HttpServer.Answer> answer) implements Endpoint {}
+
+    /** The same, when it is known. */
+    public record Later(Function<Call, CompletionStage<HttpServer.Answer>> answer) implements Endpoint {}
+
+    /** Changes something. */
+    public record Write(Function<Call, CompletionStage<Written>> write) implements Endpoint {}
+
+    /** Answers without an end. */
+    public record Streaming(StreamStart start) implements Endpoint {}
+
+    /** Belongs to Nomad's API and is not served; the summary names the missing feature. */
+    public record Unserved() implements Endpoint {}
+
+    /** Begins a stream. */
+    @FunctionalInterface
+    public interface StreamStart {
+        void begin(Call call, HttpServer.Exchange exchange);
+    }
+
+    /**
+     * Something was changed.
+     *
+     * @param status 200, unless the answer says more by another one
+     * @param index the log entry; 0 if the change is not in the log
+     * @param body null = none
+     */
+    public record Written(int status, long index, @Nullable JsonNode body) {
+        public Written(long index, @Nullable JsonNode body) {
+            this(Answers.OK, index, body);
+        }
+    }
+
+    public static Route read(String path, String summary, String result, BiFunction<Call, RegionState, Found> read) {
+        return new Route("GET", path, summary, List.of(), result, new Read(read, Set.of()));
+    }
+
+    public static Route report(String path, String summary, String result, Function<Call, JsonNode> report) {
+        return new Route("GET", path, summary, List.of(), result, new Report(report));
+    }
+
+    public static Route write(
+            String method, String path, String summary, String result, Function<Call, CompletionStage<Written>> write) {
+        return new Route(method, path, summary, List.of(), result, new Write(write));
+    }
+
+    /**
+     * The same read, whose answers follow from the request and the state of its region alone: equal requests share an
+     * answer while the state is the same.
+     */
+    public Route shared() {
+        return sharing(EnumSet.allOf(Table.class));
+    }
+
+    /** The same for a read that depends on these tables only. */
+    public Route sharedWhile(Table first, Table... others) {
+        return sharing(EnumSet.of(first, others));
+    }
+
+    private Route sharing(Set<Table> tables) {
+        return endpoint instanceof Read own
+                ? new Route(method, path, summary, inputs, result, new Read(own.read(), tables))
+                : this;
+    }
+
+    /** The same route with these parameters in its query. */
+    public Route with(String... names) {
+        return new Route(method, path, summary, inputs.withParameters(List.of(names)), result, endpoint);
+    }
+
+    /** The same route with these fields in its body. */
+    public Route reading(Field... fields) {
+        return reading(List.of(fields));
+    }
+
+    public Route reading(List<Field> fields) {
+        return new Route(method, path, summary, inputs.withFields(fields), result, endpoint);
+    }
+}

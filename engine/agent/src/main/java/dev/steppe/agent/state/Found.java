@@ -1,0 +1,113 @@
+package dev.steppe.agent.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.model.job.JobKey;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a read found, in one state. The body is computed only if it is sent: a read that waits for a change needs the
+ * index alone.
+ *
+ * @param status 200, or 404 if the object does not exist; then the body is a sentence
+ * @param index the last change of what was read, from 1
+ * @param interest what must change before the result can
+ * @param remote a member that another agent knows better; null if there is none
+ */
+public record Found(
+        int status,
+        long index,
+        Interest interest,
+        Supplier<Body> body,
+        @Nullable Remote remote) {
+    private static final int OK = 200;
+    private static final int NOT_FOUND = 404;
+
+    /** A result; {@code nextToken} is where the next page of a list begins, empty if there is none. */
+    public record Body(JsonNode json, String nextToken) {}
+
+    /** The member {@code name} of the result stands at {@code path} of the agent at {@code address}. */
+    public record Remote(String name, String address, String path) {}
+
+    private Found(int status, long index, Interest interest, Supplier<Body> body) {
+        this(status, index, interest, body, null);
+    }
+
+    /** What a result depends on. */
+    public sealed interface Interest {}
+
+    /** Whole tables: a list. */
+    record Tables(Set<Table> tables) implements Interest {}
+
+    /** Any row of one job. */
+    record OfJob(JobKey job) implements Interest {}
+
+    /** A node and its allocations. */
+    record OfNode(String nodeId) implements Interest {}
+
+    /** The value under one key of the key-value table. */
+    record OfKey(String key) implements Interest {}
+
+    /** A list over these tables. */
+    public static Found list(RegionState state, Supplier<Body> body, Table first, Table... others) {
+        Set<Table> tables = EnumSet.of(first, others);
+        return new Found(OK, state.changes().of(tables), new Tables(tables), body);
+    }
+
+    /** An object that depends on these tables. */
+    public static Found of(RegionState state, Supplier<JsonNode> body, Table first, Table... others) {
+        return list(state, () -> new Body(body.get(), ""), first, others);
+    }
+
+    /** An object that belongs to a job, and changed last at {@code index}. */
+    public static Found ofJob(JobKey job, long index, Supplier<JsonNode> body) {
+        return new Found(OK, Math.max(1, index), new OfJob(job), () -> new Body(body.get(), ""));
+    }
+
+    /** An object that belongs to a node, and changed last at {@code index}. */
+    public static Found ofNode(String nodeId, long index, Supplier<JsonNode> body) {
+        return new Found(OK, Math.max(1, index), new OfNode(nodeId), () -> new Body(body.get(), ""));
+    }
+
+    /** An object that is stored under a key, and changed last at {@code index}. */
+    public static Found ofKey(String key, long index, Supplier<JsonNode> body) {
+        return new Found(OK, Math.max(1, index), new OfKey(key), () -> new Body(body.get(), ""));
+    }
+
+    /** Nothing; it may appear in {@code table}. */
+    public static Found nothing(RegionState state, Table table, String sentence) {
+        Set<Table> tables = EnumSet.of(table);
+        return new Found(
+                NOT_FOUND,
+                state.changes().of(tables),
+                new Tables(tables),
+                () -> new Body(TextNode.valueOf(sentence), ""));
+    }
+
+    /** The same, of which another agent knows a member better. */
+    public Found with(Remote newRemote) {
+        return new Found(status, index, interest, body, newRemote);
+    }
+
+    /** The same with this value for the member {@code name}. */
+    public Found with(String name, JsonNode value) {
+        return new Found(status, index, interest, () -> {
+            Body own = body.get();
+            return own.json() instanceof ObjectNode object ? new Body(object.set(name, value), own.nextToken()) : own;
+        });
+    }
+
+    /** The same, changed no earlier than {@code minIndex}. */
+    public Found notBefore(long minIndex) {
+        return index >= minIndex ? this : new Found(status, minIndex, interest, body, remote);
+    }
+
+    public boolean isMissing() {
+        return status == NOT_FOUND;
+    }
+}

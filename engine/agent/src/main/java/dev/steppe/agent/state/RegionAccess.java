@@ -1,0 +1,123 @@
+package dev.steppe.agent.state;
+
+import dev.steppe.agent.variable.VariableCipher;
+import dev.steppe.api.DryRun;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.queue.QueueReport;
+import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.state.StateView;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** One region as the API uses it. Any thread; no method waits for the log. */
+public interface RegionAccess {
+    /** The name of the region. */
+    String region();
+
+    /** The newest state that is known here. */
+    StateView view();
+
+    /**
+     * From now on passes each new view to {@code listener}, in order and without gaps, on a thread that must not wait.
+     * Called once.
+     */
+    void onViews(Consumer<StateView> listener);
+
+    /**
+     * Sends a request to the leader of the region. {@code answered} is called once, with {@code Busy} if the request
+     * was not taken, on a thread that must not wait.
+     */
+    void ask(LongFunction<Ask> ask, Consumer<Answer> answered);
+
+    /** What the submission of the job would do here; plans on the calling thread. */
+    DryRun explain(Job job);
+
+    /** The jobs that wait for capacity; reads all of them on the calling thread. */
+    default QueueStatus queue() {
+        return QueueReport.of(view(), null);
+    }
+
+    /** One job of {@link #queue()}, for less work; empty if it does not wait. */
+    default Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
+        return QueueReport.ofJob(job, view(), null);
+    }
+
+    /** Encrypts and decrypts the variables of the region. */
+    VariableCipher variables();
+
+    /** The client of a node; null if it cannot be reached from this process, or the node is simulated. */
+    default @Nullable NodeClient client(String nodeId) {
+        return null;
+    }
+
+    /** The client that runs an allocation; null as for {@link #client}. */
+    default @Nullable NodeClient clientOf(AllocationId id) {
+        Allocation row = view().allocation(id);
+        return row == null ? null : client(row.nodeId());
+    }
+
+    /** The clients of this process. */
+    default List<NodeClient> clients() {
+        return List.of();
+    }
+
+    /** Whether a server runs here; otherwise only the requests to this machine's own client are answered. */
+    default boolean isServer() {
+        return true;
+    }
+
+    /** Whether requests are taken: a server knows who leads, a client is known to the servers. */
+    default boolean isReady() {
+        return status().leaderId() >= 0;
+    }
+
+    /** How many planners this server runs while it leads; 0 if this agent is no server. */
+    default int planners() {
+        return 0;
+    }
+
+    /** Where agents have this API. */
+    default Places places() {
+        return Places.NONE;
+    }
+
+    /**
+     * Where agents have this API, each {@code HOST:PORT}.
+     *
+     * @param own this agent; empty if nobody else needs to know
+     * @param regions by name; requests for them are passed on
+     * @param name of this agent; empty if it has none but that of its server
+     * @param datacenter of this agent
+     */
+    record Places(String own, SortedMap<String, OtherRegion> regions, String name, String datacenter) {
+        /** Nobody else is known. */
+        public static final Places NONE = new Places("", Collections.emptySortedMap());
+
+        /** Of an agent without a name, in the default datacenter. */
+        public Places(String own, SortedMap<String, OtherRegion> regions) {
+            this(own, regions, "", "dc1");
+        }
+    }
+
+    /**
+     * A region of other processes.
+     *
+     * @param http where one of its agents has this API
+     * @param servers where they have their logs, {@code HOST:PORT} by id, as far as it was configured
+     */
+    record OtherRegion(String http, SortedMap<Integer, String> servers) {}
+
+    /** The status of the server behind this access. */
+    RaftStatus status();
+}

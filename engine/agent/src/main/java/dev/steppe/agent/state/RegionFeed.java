@@ -1,0 +1,209 @@
+package dev.steppe.agent.state;
+
+import dev.steppe.agent.api.EntryTimes;
+import dev.steppe.agent.api.RegionRows;
+import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.agent.state.Found.Interest;
+import dev.steppe.agent.state.RegionState.Changes;
+import dev.steppe.jobspec.PublicIds;
+import dev.steppe.keyvalue.ScalingHistory;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.Journal;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the state of one region for its readers. The region hands over each view and goes on; everything else happens
+ * on the executor of the feed, which runs one task at a time. Only {@link #state}, {@link #onView}, {@link #reached}
+ * and {@link #whenReached} may be called from any thread.
+ */
+public final class RegionFeed {
+    /** Views that may wait; beyond that, their journals are given up and every table counts as changed. */
+    private static final int WAITING_MAX = 1_024;
+    /** Rows of a journal that are looked up one by one for held reads; a longer journal counts as touching all. */
+    private static final int ROWS_MAX = 20_000;
+
+    private final Executor executor;
+    private final LongSupplier wallClock;
+    private final HeldReads heldReads;
+    private final Queue<StateView> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger waitingCount = new AtomicInteger();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final List<Consumer<StateView>> followers = new ArrayList<>();
+    private final Queue<Awaited> awaited = new ConcurrentLinkedQueue<>();
+    private final AtomicLong writtenIndex = new AtomicLong();
+    private final NodeAllocations nodeAllocations = new NodeAllocations();
+    private volatile RegionState state;
+
+    private record Awaited(long index, Consumer<RegionState> action) {}
+
+    /** {@code wallClock} in Unix milliseconds; {@code executor} runs one task at a time. */
+    public RegionFeed(RegionAccess access, Executor executor, LongSupplier wallClock, HeldReads heldReads) {
+        this.executor = executor;
+        this.wallClock = wallClock;
+        this.heldReads = heldReads;
+        StateView view = access.view();
+        EntryTimes times = new EntryTimes();
+        times.applied(view, wallClock.getAsLong());
+        state = new RegionState(
+                new RegionRows(access.region(), view, new PublicIds(access.region()), times),
+                Changes.allAt(view.index()));
+    }
+
+    /** The newest state that readers may see. */
+    public RegionState state() {
+        return state;
+    }
+
+    /** The allocations of a node in one of the feed's states, ended ones included. Any thread. */
+    public List<Allocation> allocationsOn(String nodeId, RegionState shown) {
+        return nodeAllocations.on(nodeId, shown.view());
+    }
+
+    /** The newest entry that somebody has written here and may expect to read. Any thread. */
+    public long writtenIndex() {
+        return writtenIndex.get();
+    }
+
+    /** A view was applied. */
+    public void onView(StateView view) {
+        waiting.add(view);
+        waitingCount.incrementAndGet();
+        schedule();
+    }
+
+    private void schedule() {
+        if (isScheduled.compareAndSet(false, true)) {
+            executor.execute(this::drain);
+        }
+    }
+
+    /** The state as soon as it contains entry {@code index}: whoever wrote something reads it from there. */
+    public CompletableFuture<RegionState> reached(long index) {
+        writtenIndex.accumulateAndGet(index, Math::max);
+        RegionState now = state;
+        if (now.view().index() >= index) {
+            return CompletableFuture.completedFuture(now);
+        }
+        CompletableFuture<RegionState> future = new CompletableFuture<>();
+        whenReached(index, future::complete);
+        return future;
+    }
+
+    /**
+     * Passes that state to {@code action}, always on the executor; one task serves all that arrived meanwhile. The
+     * action must be quick, and must not throw.
+     */
+    void whenReached(long index, Consumer<RegionState> action) {
+        writtenIndex.accumulateAndGet(index, Math::max);
+        awaited.add(new Awaited(index, action));
+        schedule();
+    }
+
+    /** Passes each view to {@code follower} from now on. On the executor. */
+    public void follow(Consumer<StateView> follower) {
+        followers.add(follower);
+    }
+
+    private void drain() {
+        isScheduled.set(false);
+        try {
+            boolean isBehind = waitingCount.get() > WAITING_MAX;
+            for (StateView view = waiting.poll(); view != null; view = waiting.poll()) {
+                waitingCount.decrementAndGet();
+                if (!isBehind || waiting.isEmpty()) {
+                    show(view, isBehind);
+                }
+            }
+        } finally { // A follower that fails must not keep back the views behind this one.
+            answerAwaited();
+            if (!waiting.isEmpty()) {
+                schedule();
+            }
+        }
+    }
+
+    private void show(StateView view, boolean hasGap) {
+        RegionState before = state;
+        if (view.index() < before.view().index()) {
+            return; // Already part of the first state.
+        }
+        before.rows().times().applied(view, wallClock.getAsLong());
+        boolean isNext = !hasGap && view.journal().sinceIndex() == before.view().index();
+        Changes changes = isNext ? before.changes().next(before.view(), view) : Changes.allAt(view.index());
+        RegionRows rows = before.rows();
+        RegionState next = new RegionState(new RegionRows(rows.region(), view, rows.ids(), rows.times()), changes);
+        state = next;
+        heldReads.onState(next, isNext && heldReads.hasRowReads() ? touched(view) : null);
+        followers.forEach(follower -> follower.accept(view));
+    }
+
+    private void answerAwaited() {
+        RegionState now = state;
+        for (Iterator<Awaited> each = awaited.iterator(); each.hasNext(); ) {
+            Awaited next = each.next();
+            if (next.index() <= now.view().index()) {
+                each.remove();
+                next.action().accept(now);
+            }
+        }
+    }
+
+    /** The jobs, nodes and keys whose rows changed; null if there are too many to name. */
+    private static @Nullable Set<Interest> touched(StateView view) {
+        Journal journal = view.journal();
+        if (journal.rowCount() > ROWS_MAX) {
+            return null;
+        }
+        Set<Interest> touched = new HashSet<>();
+        journal.jobs().forEach(job -> touched.add(new Found.OfJob(job)));
+        for (int ordinal : journal.nodeOrdinals()) {
+            touched.add(new Found.OfNode(view.nodeAt(ordinal).node().id()));
+        }
+        for (String key : journal.keys()) {
+            touched.add(new Found.OfKey(key));
+            JobKey job = ScalingHistory.TABLE.keyOf(key);
+            if (job != null) {
+                touched.add(new Found.OfJob(job));
+            }
+        }
+        for (AllocationId id : ReportedTasks.changedAllocations(view)) {
+            Allocation row = view.allocation(id);
+            if (row != null) {
+                touched.add(new Found.OfJob(row.slot().job()));
+                touched.add(new Found.OfNode(row.nodeId()));
+            }
+        }
+        for (long id : journal.evaluations()) {
+            Evaluation row = view.evaluation(id);
+            if (row != null) {
+                touched.add(new Found.OfJob(row.job()));
+            }
+        }
+        for (long id : journal.deployments()) {
+            Deployment row = view.deployment(id);
+            if (row != null) {
+                touched.add(new Found.OfJob(row.job()));
+            }
+        }
+        return touched;
+    }
+}

@@ -1,0 +1,41 @@
+package dev.steppe.agent.state;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.Tables;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Where each server of a region has this API. Every server writes its own address into the state of the region, so that
+ * the others can pass requests on.
+ */
+public final class ServerAddresses {
+    public static final long PERIOD_SECONDS = 2;
+
+    private final Region region;
+    private final AtomicBoolean isWriting = new AtomicBoolean();
+
+    public ServerAddresses(Region region) {
+        this.region = region;
+    }
+
+    /** {@code HOST:PORT}; empty if the server has not written it yet. */
+    public static String of(Region region, int memberId) {
+        return Tables.SERVER_ADDRESSES.valueOr(region.access().view(), memberId, "");
+    }
+
+    /** Writes the address of this server if it is not known. Called every {@link #PERIOD_SECONDS}; returns at once. */
+    public void publish() {
+        String own = region.access().places().own();
+        int memberId = region.access().status().memberId();
+        boolean isDue = !own.isEmpty()
+                && region.access().status().leaderId() >= 0
+                && !of(region, memberId).equals(own);
+        if (isDue && isWriting.compareAndSet(false, true)) {
+            Write write = Tables.SERVER_ADDRESSES.put(memberId, own, Command.ANY_INDEX);
+            CompletionStage<Region.Attempt> unused =
+                    region.write(write).whenComplete((written, fault) -> isWriting.set(false));
+        }
+    }
+}

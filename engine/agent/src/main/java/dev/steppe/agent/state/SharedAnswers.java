@@ -1,0 +1,118 @@
+package dev.steppe.agent.state;
+
+import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.state.RegionState.Table;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest answers to the reads of one region, so that equal requests share one. An answer holds until one of the
+ * tables that its route depends on changes. While the API has a backlog it is given for a moment longer; otherwise
+ * never, since a client that has just seen a change in one answer expects it in the next. Any thread.
+ */
+public final class SharedAnswers {
+    private static final int COUNT_MAX = 10_000;
+    private static final long BYTES_MAX = 32 << 20;
+    /** While jobs roll, the state changes hundreds of times a second. */
+    private static final long LAG_MAX_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final long BACKLOG_MEMORY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Map<String, Known> byRequest = new ConcurrentHashMap<>(); // look-up only
+    private final AtomicLong byteCount = new AtomicLong();
+    /** When requests last queued up; null if they never did. */
+    private volatile @Nullable Long backlogNs;
+
+    /**
+     * An answer.
+     *
+     * @param index the last change of what was read
+     * @param tables what the answer depends on
+     * @param tablesIndex the last change of these tables
+     * @param hasLeader what the answer says about the region
+     * @param stateIndex the last entry of the state that was read
+     * @param readNs when that was
+     */
+    public record Known(
+            long index,
+            Set<Table> tables,
+            long tablesIndex,
+            boolean hasLeader,
+            Answer answer,
+            long stateIndex,
+            long readNs) {}
+
+    /**
+     * What equal reads have in common: the path and the parameters, except for those that say when to answer and which
+     * region. Both texts are as sent.
+     */
+    public static String key(String path, String query) {
+        if (!hasOwnTerms(query)) {
+            return path + '?' + query;
+        }
+        StringBuilder key = new StringBuilder(path).append('?');
+        for (String part : query.split("&", -1)) {
+            int equals = part.indexOf('=');
+            switch (equals < 0 ? part : part.substring(0, equals)) {
+                case "index", "wait", "stale", "region" -> {}
+                default ->
+                    key.append(key.charAt(key.length() - 1) == '?' ? "" : "&").append(part);
+            }
+        }
+        return key.toString();
+    }
+
+    /** Whether a parameter may say when to answer, or which region. */
+    public static boolean hasOwnTerms(String query) {
+        return query.contains("index") || query.contains("wait") || query.contains("stale") || query.contains("region");
+    }
+
+    /** The answer that still holds in {@code state}; null if there is none. */
+    public @Nullable Known find(String key, RegionState state, boolean hasLeader) {
+        Known known = byRequest.get(key);
+        return known != null
+                        && known.hasLeader() == hasLeader
+                        && state.changes().of(known.tables()) == known.tablesIndex()
+                ? known
+                : null;
+    }
+
+    /** Requests queue up: answers may lag for the next second. */
+    public void onBacklog(long nowNs) {
+        backlogNs = nowNs;
+    }
+
+    /**
+     * An answer that holds, or after a backlog one that held a moment ago and has everything up to
+     * {@code writtenIndex}; null if there is none.
+     */
+    public @Nullable Known findRecent(String key, RegionState state, boolean hasLeader, long writtenIndex, long nowNs) {
+        Known known = byRequest.get(key);
+        Long busyNs = backlogNs;
+        boolean isRecent = known != null
+                && busyNs != null
+                && nowNs - busyNs < BACKLOG_MEMORY_NS
+                && known.hasLeader() == hasLeader
+                && known.stateIndex() >= writtenIndex
+                && nowNs - known.readNs() < LAG_MAX_NS;
+        return isRecent ? known : find(key, state, hasLeader);
+    }
+
+    /** Keeps an answer in place of an earlier one. */
+    public void keep(String key, Known known) {
+        long bytes = known.answer().body().bytes().length;
+        if (bytes > BYTES_MAX) {
+            return;
+        }
+        if (byteCount.get() + bytes > BYTES_MAX || byRequest.size() >= COUNT_MAX) {
+            byRequest.clear(); // Most of them are outdated.
+            byteCount.set(0);
+        }
+        Known before = byRequest.put(key, known);
+        byteCount.addAndGet(bytes - (before == null ? 0 : before.answer().body().bytes().length));
+    }
+}

@@ -1,0 +1,31 @@
+package dev.steppe;
+
+import dev.steppe.architecture.ArchitectureContract;
+import dev.steppe.architecture.PackageTable;
+
+final class ArchitectureTest extends ArchitectureContract {
+    @Override
+    protected PackageTable table() {
+        return PackageTable.under("dev.steppe").ofOtherModules("""
+            access api budget client client.artifact client.driver client.fingerprint client.link
+            client.session command download fsm gateway hcl ip jobfile jobspec keyvalue model.config
+            model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
+            model.refusal model.rollout model.time model.timetable model.volume pattern queue raft.api
+            raft.log raft.quorum raft.recovery raft.storage raft.storage.file reconcile
+            runtime server state text transport transport.tcp transport.tls
+            """).packages("""
+            agent.api      | IO |
+            agent.log      | IO |
+            agent.snapshot | IO |
+            agent.tls      | IO |
+            agent.variable | IO |
+            agent.config   | IO | agent.log
+            agent.http     | IO | agent.log
+            agent.filter   | IO | agent.api agent.http
+            agent.state    | IO | agent.api agent.http agent.variable
+            agent.routing  | IO | agent.api agent.filter agent.http agent.state
+            agent.routes   | IO | agent.api agent.filter agent.http agent.log agent.routing agent.snapshot agent.state agent.tls agent.variable
+            agent.process  | IO | agent.config agent.log agent.routes agent.state agent.tls agent.variable
+            """);
+    }
+}

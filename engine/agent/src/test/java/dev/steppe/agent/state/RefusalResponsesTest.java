@@ -1,0 +1,54 @@
+package dev.steppe.agent.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.steppe.agent.state.RefusalResponses.Operation;
+import dev.steppe.jobspec.PublicIds;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class RefusalResponsesTest {
+    private static final AllocationId ALLOCATION = new AllocationId(1, 7);
+    private static final long ENGINE_ID = 987_654_321_000L;
+    private static final String ENGINE_NODE = "rack-1";
+
+    private final PublicIds ids = new PublicIds("global");
+
+    private static Object argument(String parameter) {
+        return switch (parameter) {
+            case "allocation" -> ALLOCATION;
+            case "deployment", "evaluation" -> ENGINE_ID;
+            case "node" -> ENGINE_NODE;
+            case "job" -> JobKey.of("web");
+            default -> 3;
+        };
+    }
+
+    @ParameterizedTest
+    @EnumSource(RefusalCode.class)
+    void everyCodeHasAResponseWithoutIdsOfTheEngine(RefusalCode code) {
+        Refusal refusal = Refusal.of(
+                code,
+                code.parameters().stream().map(RefusalResponsesTest::argument).toArray());
+        for (Operation operation : Operation.values()) {
+            String text = RefusalResponses.of(refusal, operation, ids, "global").sentence();
+            for (Object hidden : new Object[] {ALLOCATION, ENGINE_ID, ENGINE_NODE, "{"}) {
+                assertFalse(text.contains(hidden.toString()), text);
+            }
+        }
+    }
+
+    @Test
+    void leavesWordsOfUsersAlone() {
+        Refusal refusal = Refusal.of(RefusalCode.VOLUME_IN_USE, "deployment 7 {node}", ALLOCATION);
+        assertEquals(
+                "volume deployment 7 {node} is used by allocation " + ids.text(ALLOCATION) + "; stop its job first",
+                refusal.message(ids));
+    }
+}

@@ -1,0 +1,456 @@
+package dev.steppe.client;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.client.AllocationProgress.TaskProgress;
+import dev.steppe.jobspec.GroupSettings;
+import dev.steppe.jobspec.GroupSettingsReader;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.need.TaskLife;
+import dev.steppe.model.job.need.TaskLife.Phase;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the tasks of one allocation in their order: prestart, main, poststart, and poststop when the others have ended.
+ * After every change it compares where the tasks are with where they should be, and does the next step; a restarted
+ * client therefore goes on wherever it was. Owned by the client's thread.
+ */
+final class AllocationRunner {
+    private final ClientParts parts;
+    private final TaskDirectories directories;
+    private final Consumer<AllocationRunner> changed;
+    private final SortedMap<String, TaskRunner> tasks = new TreeMap<>();
+    private final List<String> problems = new ArrayList<>();
+    private final StartGate gate;
+    private ServiceChecks checks;
+    private AssignedAllocation allocation;
+    private GroupSettings settings;
+    private HealthTracker health;
+    private EventLoop.@Nullable Timer healthTimer;
+    private EventLoop.@Nullable Timer durationTimer;
+    private boolean mayHaveBegun;
+    private boolean isChecked;
+    private boolean isStarted;
+    private boolean isStopping;
+    private boolean isDelayed;
+    private boolean isAdvancing;
+    private boolean isChangedAgain;
+    private String description;
+
+    /**
+     * An allocation that begins when {@link #start} is called.
+     *
+     * @param earlier what an earlier client did; null if none
+     * @param changed called after each change, to store and report it
+     */
+    AllocationRunner(
+            ClientParts parts,
+            AssignedAllocation allocation,
+            GroupSettingsCache settingsCache,
+            TaskDirectories directories,
+            @Nullable AllocationProgress earlier,
+            Consumer<AllocationRunner> changed) {
+        this.parts = parts;
+        this.allocation = allocation;
+        this.directories = directories;
+        this.changed = changed;
+        settings = settingsCache.read(allocation.job().type(), allocation.group(), problems);
+        isStopping = earlier != null && earlier.isStopping();
+        description = earlier == null ? "" : earlier.description();
+        Health decided =
+                earlier != null && earlier.healthOf() == allocation.deploymentId() ? earlier.health() : Health.UNKNOWN;
+        health = new HealthTracker(allocation.group().update(), parts.loop().nowMs(), decided);
+        gate = new StartGate(parts.machine().bootId(), earlier, () -> any(TaskRunner::isResuming));
+        for (Task task : allocation.group().tasks()) {
+            TaskProgress progress = earlier == null ? null : earlier.tasks().get(task.name());
+            isChecked |= progress != null
+                    && (progress.runCount() > 0 || progress.state().phase() == TaskState.Phase.DEAD);
+            tasks.put(task.name(), runner(task, progress));
+        }
+        tasks.values().forEach(task -> task.groupDelayChanged(settings.shutdownDelayMs()));
+        checks = newChecks();
+    }
+
+    /**
+     * An earlier client had it, whose latest progress a power cut may have lost. One that still awaits its
+     * predecessor's data has not begun: its poststop tasks would create an empty disk for its replacement to take over.
+     */
+    void restored() {
+        DiskSnapshot disk = new DiskSnapshot(directories, allocation.group());
+        mayHaveBegun = !allocation.keepsData() || parts.machine().onHost(disk::exists, true);
+    }
+
+    private ServiceChecks newChecks() {
+        return new ServiceChecks(parts, settings, tasks, this::advance);
+    }
+
+    private TaskRunner runner(Task task, @Nullable TaskProgress progress) {
+        JobType type = allocation.job().type();
+        boolean isBatch = type == JobType.BATCH || type == JobType.SYSBATCH;
+        TaskLife life = task.life();
+        boolean endsBySuccess = !life.sidecar() && (isBatch || life.phase() != Phase.MAIN);
+        return new TaskRunner(
+                parts, allocation, task, settingsOf(task), directories, endsBySuccess, progress, gate, this::advance);
+    }
+
+    private GroupSettings.Task settingsOf(Task task) {
+        GroupSettings.Task own = settings.tasks().get(task.name());
+        if (own == null) {
+            throw new IllegalStateException("no settings were read for the task " + task.name());
+        }
+        return own;
+    }
+
+    AssignedAllocation allocation() {
+        return allocation;
+    }
+
+    Optional<TaskRunner> task(String name) {
+        return Optional.ofNullable(tasks.get(name));
+    }
+
+    /** Takes over a run of an earlier client; false if it is not the latest one of a task that is not dead. */
+    boolean adopt(String runId) {
+        return any(task -> task.adopt(runId));
+    }
+
+    boolean needs(String runId) {
+        return any(task -> task.needs(runId));
+    }
+
+    /** A server wants the allocation here. */
+    void confirm() {
+        gate.confirm();
+        advance();
+    }
+
+    /** Takes a newer version of the job that needs no new processes. */
+    void update(AssignedAllocation newer) {
+        List<String> found = new ArrayList<>();
+        GroupSettings newSettings = GroupSettingsReader.read(newer.job().type(), newer.group(), found);
+        boolean isOtherDeployment = newer.deploymentId() != allocation.deploymentId();
+        allocation = newer;
+        if (found.isEmpty()) {
+            boolean isSame = newSettings.equals(settings);
+            settings = newSettings;
+            if (!isSame) {
+                checks.stop();
+                checks = newChecks();
+            }
+            newer.group().tasks().forEach(task -> {
+                TaskRunner runner = tasks.get(task.name());
+                if (runner != null) {
+                    runner.update(task, settingsOf(task));
+                    runner.groupDelayChanged(settings.shutdownDelayMs());
+                }
+            });
+        }
+        if (isOtherDeployment) {
+            health = new HealthTracker(newer.group().update(), parts.loop().nowMs(), Health.UNKNOWN);
+        }
+        advance();
+    }
+
+    /** Checks whether the allocation can run here at all, and begins. */
+    void start() {
+        if (isStarted) {
+            return;
+        }
+        isStarted = true;
+        if (isChecked || isStopping) {
+            isChecked = true;
+            advance();
+            return;
+        }
+        if (!problems.isEmpty()) {
+            refuse(String.join("; ", problems));
+            return;
+        }
+        AssignedAllocation checked = allocation;
+        parts.offload(
+                () -> {
+                    for (Task task : checked.group().tasks()) {
+                        new TaskSetup(parts, checked, task, settingsOf(task), directories).check();
+                    }
+                    return "";
+                },
+                (done, fault) -> {
+                    if (fault != null) {
+                        refuse(fault instanceof OperatingFault ? String.valueOf(fault.getMessage()) : fault.toString());
+                    } else {
+                        isChecked = true;
+                        advance();
+                    }
+                });
+    }
+
+    private void refuse(String sentence) {
+        description = sentence;
+        isChecked = true;
+        isAdvancing = true; // One report for all tasks.
+        tasks.values().forEach(task -> task.refuse(sentence));
+        isAdvancing = false;
+        advance();
+    }
+
+    /** Its tasks may read these variables now. */
+    void variablesChanged(Map<String, Map<String, String>> items) {
+        tasks.values().forEach(task -> task.variablesChanged(items));
+    }
+
+    /** Whether a change of the variables matters to a task. */
+    boolean isWatchingVariables() {
+        return any(TaskRunner::isWatchingVariables);
+    }
+
+    /** How much of each task's output is kept. */
+    SortedMap<String, Long> logMaxBytes() {
+        SortedMap<String, Long> maxBytes = new TreeMap<>();
+        settings.tasks().forEach((name, task) -> maxBytes.put(name, task.logs().maxBytes()));
+        return maxBytes;
+    }
+
+    /** Whether it has begun; before, it holds nothing. */
+    boolean isStarted() {
+        return isStarted;
+    }
+
+    /** Stops all tasks, after the delay that the job wants. */
+    void stop(String reason) {
+        if (isStopping || isDead()) {
+            return;
+        }
+        isStopping = true;
+        description = reason;
+        if (!isStarted) {
+            start();
+        } else if (settings.shutdownDelayMs() > 0) {
+            isDelayed = true;
+            parts.loop().after(settings.shutdownDelayMs(), () -> {
+                isDelayed = false;
+                advance();
+            });
+        }
+        advance();
+    }
+
+    /** Stops the tasks without the delays of the group and of the tasks, if it is stopping. */
+    void skipShutdownDelay() {
+        if (isStopping) {
+            isDelayed = false;
+            tasks.values().forEach(TaskRunner::skipShutdownDelay);
+            advance();
+        }
+    }
+
+    /** Stops the tasks, and then goes through their phases again. Returns false if the allocation is ending. */
+    boolean restartAll(String message) {
+        if (isEnding()) {
+            return false;
+        }
+        isAdvancing = true; // No task starts before all are rewinding.
+        tasks.values().stream()
+                .filter(task -> task.life().phase() != Phase.POSTSTOP)
+                .forEach(task -> task.rewind(message));
+        isAdvancing = false;
+        advance();
+        return true;
+    }
+
+    /** Whether nothing of it runs, or will run again. */
+    boolean isDead() {
+        return tasks.values().stream().allMatch(TaskRunner::isDead);
+    }
+
+    /** Does what is to be done next. Called after every change; a change during the call leads to another round. */
+    private void advance() {
+        if (isAdvancing) {
+            isChangedAgain = true;
+            return;
+        }
+        isAdvancing = true;
+        try {
+            do {
+                isChangedAgain = false;
+                step();
+            } while (isChangedAgain);
+        } finally {
+            isAdvancing = false;
+        }
+        changed.accept(this);
+    }
+
+    private void step() {
+        if (!isChecked || isDelayed) {
+            return;
+        }
+        if (isEnding()) {
+            end();
+        } else {
+            begin();
+        }
+        watchHealth();
+    }
+
+    private boolean isEnding() {
+        boolean isWorkDone =
+                all(task -> task.life().phase() == Phase.POSTSTOP || task.life().sidecar() || task.isDead());
+        return isStopping || hasFailed() || isLeaderDead() || isWorkDone;
+    }
+
+    private boolean isLeaderDead() {
+        return any(task -> task.life().leader() && task.isDead());
+    }
+
+    private boolean hasFailed() {
+        return any(task -> task.history().hasFailed());
+    }
+
+    private boolean any(Predicate<TaskRunner> condition) {
+        return tasks.values().stream().anyMatch(condition);
+    }
+
+    private boolean all(Predicate<TaskRunner> condition) {
+        return tasks.values().stream().allMatch(condition);
+    }
+
+    private void begin() {
+        if (any(TaskRunner::isRewinding)) {
+            return;
+        }
+        start(Phase.PRESTART);
+        boolean isPrestartDone = all(task -> task.life().phase() != Phase.PRESTART
+                || (task.life().sidecar() ? task.isRunning() || task.hasStarted() : task.isDead()));
+        if (!isPrestartDone) {
+            return;
+        }
+        start(Phase.MAIN);
+        if (all(task -> task.life().phase() != Phase.MAIN || task.hasStarted())) {
+            limitDuration();
+            checks.start();
+            start(Phase.POSTSTART);
+        }
+    }
+
+    private void start(Phase phase) {
+        tasks.values().stream().filter(task -> task.life().phase() == phase).forEach(TaskRunner::start);
+    }
+
+    /** Batch jobs may limit how long they run. */
+    private void limitDuration() {
+        long maxMs = allocation.group().policies().maxRunDurationMs();
+        if (maxMs == 0 || durationTimer != null) {
+            return;
+        }
+        long ranMs = tasks.values().stream()
+                .filter(task -> task.life().phase() == Phase.MAIN)
+                .mapToLong(TaskRunner::sinceStartMs)
+                .max()
+                .orElse(0);
+        long leftMs = Math.max(0, maxMs - ranMs);
+        durationTimer = parts.loop().after(leftMs, () -> stop("it ran as long as MaxRunDuration allows"));
+    }
+
+    /** Ends the leader first, then the others, then those that served them, and lets the last ones clean up. */
+    private void end() {
+        checks.stop();
+        parts.loop().cancel(durationTimer);
+        List<Predicate<TaskRunner>> order = List.of(
+                task -> task.life().leader(),
+                task -> !task.life().sidecar() && task.life().phase() != Phase.POSTSTOP,
+                task -> task.life().phase() != Phase.POSTSTOP);
+        for (Predicate<TaskRunner> group : order) {
+            tasks.values().stream().filter(group).forEach(this::stopTask);
+            if (!all(task -> !group.test(task) || task.isDead())) {
+                return;
+            }
+        }
+        // Only an allocation of which nothing was even set up leaves nothing to clean up.
+        boolean hasBegun = mayHaveBegun || any(TaskRunner::hasBegun);
+        tasks.values().stream()
+                .filter(task -> task.life().phase() == Phase.POSTSTOP)
+                .forEach(hasBegun ? TaskRunner::start : TaskRunner::stop);
+    }
+
+    /** Stops {@code task}, and records it among its events if another task is the cause. */
+    private void stopTask(TaskRunner task) {
+        if (!isStopping && !task.isEnding()) {
+            Optional<TaskRunner> failed = tasks.values().stream()
+                    .filter(other -> other.history().hasFailed())
+                    .findFirst();
+            if (failed.isPresent()) {
+                task.record(
+                        "Sibling Task Failed",
+                        "Task's sibling \"" + failed.get().name() + "\" failed");
+            } else if (isLeaderDead()) {
+                task.record("Leader Task Dead", "Leader Task in Group dead");
+            } else {
+                task.record("Main Tasks Dead", "Main tasks in the group died");
+            }
+        }
+        task.stop();
+    }
+
+    private void watchHealth() {
+        parts.loop().cancel(healthTimer);
+        healthTimer = null;
+        if (isStopping) {
+            return;
+        }
+        boolean tasksRun = all(task -> switch (task.life().phase()) {
+            case MAIN -> task.isRunning();
+            case PRESTART, POSTSTART -> task.life().sidecar() ? task.isRunning() : task.isDead();
+            case POSTSTOP -> true;
+        });
+        long againMs = health.observe(
+                tasksRun, checks.pass(), hasFailed(), parts.loop().nowMs());
+        if (againMs >= 0) {
+            healthTimer = parts.loop().after(againMs, this::advance);
+        }
+    }
+
+    private ClientStatus status() {
+        if (isDead()) {
+            return hasFailed() ? ClientStatus.FAILED : ClientStatus.COMPLETE;
+        }
+        boolean hasBegun =
+                all(task -> task.life().phase() != Phase.MAIN || task.history().hasStarted());
+        return hasBegun ? ClientStatus.RUNNING : ClientStatus.PENDING;
+    }
+
+    /** What a later client must know. */
+    AllocationProgress progress() {
+        SortedMap<String, TaskProgress> all = new TreeMap<>();
+        tasks.forEach((name, task) -> all.put(name, task.progress()));
+        return new AllocationProgress(
+                isStopping, description, health.health(), allocation.deploymentId(), all, gate.bootId());
+    }
+
+    List<CheckResult> checks() {
+        return checks.results();
+    }
+
+    /** What servers should know. */
+    AllocationUpdate report() {
+        SortedMap<String, TaskState> states = new TreeMap<>();
+        tasks.forEach((name, task) -> states.put(name, task.history().state()));
+        return new AllocationUpdate(
+                allocation.id(),
+                status(),
+                allocation.deploymentId(),
+                health.health(),
+                description,
+                states,
+                checks.results());
+    }
+}

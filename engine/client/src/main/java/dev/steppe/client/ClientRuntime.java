@@ -1,0 +1,433 @@
+package dev.steppe.client;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.client.artifact.ArtifactFetcher;
+import dev.steppe.client.driver.DriverStatus;
+import dev.steppe.client.driver.ExecCommand;
+import dev.steppe.client.driver.ExecOutput;
+import dev.steppe.client.driver.ExecSession;
+import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.driver.TaskStats;
+import dev.steppe.client.fingerprint.MachineCounters;
+import dev.steppe.client.fingerprint.MissingAddressException;
+import dev.steppe.client.fingerprint.NodeFingerprint;
+import dev.steppe.jobspec.NomadVersion;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.AllocationId;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs allocations on this machine. Closing it leaves the tasks running; the next client with the same directory finds
+ * them, also after a crash, and reports what happened meanwhile. Any thread may call it; reports arrive on its own.
+ */
+public final class ClientRuntime implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ClientRuntime.class.getName());
+    /** Between two looks at the machine. */
+    static final long LOOK_MS = 30_000;
+
+    private static final String STORAGE = "unique.storage.";
+
+    private final ClientConfig config;
+    private final Node declared;
+    private final NodeVolumes volumes;
+    private final NodeMetaStore meta;
+    private final ClientMachine machine;
+    private final EventLoop loop;
+    private final UsageMeter usage;
+    private final ClientParts parts;
+    /** For what users ask of tasks; a driver that hangs there must not occupy the workers. */
+    private final Executor requests;
+
+    private volatile Announcement announcement;
+    /** What was found last; owned by the client's thread. */
+    private @Nullable Node lastLook;
+
+    private final AllocationTable allocations;
+
+    /** What servers should know of the machine, and how often that has changed. */
+    private record Announcement(Node node, long changeCount) {}
+
+    private ClientRuntime(ClientConfig config, Node declared, ClientListener listener, ClientMachine machine)
+            throws IOException {
+        this.config = config;
+        this.declared = withVersion(declared);
+        this.machine = machine;
+        volumes = new NodeVolumes(config, declared.equipment().volumes());
+        meta = new NodeMetaStore(machine, config.directory(), declared.meta());
+        announcement = new Announcement(fingerprint(), 0);
+        loop = machine.loop();
+        requests = machine.newPool("steppe-request");
+        usage = new UsageMeter(
+                new Sampler.Threads(loop, machine.newPool("steppe-sample"), config.nanoClock(), config.epochClock()),
+                config.directory());
+        parts = new ClientParts(
+                config,
+                this::node,
+                machine,
+                machine.newPool("steppe-check"),
+                volumes,
+                new ArtifactFetcher(config.settings().artifacts(), System.getenv()),
+                listener,
+                config.epochClock().time() - loop.nowMs());
+        allocations = new AllocationTable(parts, new AllocationStore(machine.records()), listener);
+    }
+
+    private static Node withVersion(Node declared) {
+        TreeMap<String, String> attributes = new TreeMap<>(declared.attributes());
+        attributes.putIfAbsent(NomadVersion.VERSION_ATTRIBUTE, NomadVersion.API_VERSION);
+        return declared.toBuilder().attributes(attributes).build();
+    }
+
+    /**
+     * Opens a client, finds its tasks again and goes on with them.
+     *
+     * @param declared the node as its operator describes it: identity, datacenter, pool, class and meta. What the
+     *     machine has is found out
+     */
+    public static ClientRuntime open(ClientConfig config, Node declared, ClientListener listener)
+            throws OperatingFault {
+        for (Map.Entry<String, ClientConfig.Volume> volume : config.volumes().entrySet()) {
+            if (!Files.exists(volume.getValue().path())) {
+                throw new OperatingFault("the host volume \"" + volume.getKey() + "\" is at "
+                        + volume.getValue().path() + ", which is not there: create it, or mount its disk");
+            }
+        }
+        try {
+            return open(config, declared, listener, LocalMachine.open(config));
+        } catch (MissingAddressException e) {
+            throw new OperatingFault(String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw new OperatingFault("the client's directory " + config.directory() + " cannot be used: " + e, e);
+        }
+    }
+
+    /** Opens a client on any machine, such as a simulated one. The client closes it, also if it cannot be opened. */
+    public static ClientRuntime open(ClientConfig config, Node declared, ClientListener listener, ClientMachine machine)
+            throws IOException {
+        boolean isOpen = false;
+        try {
+            ClientRuntime runtime = new ClientRuntime(config, declared, listener, machine);
+            runtime.allocations.restore();
+            machine.drivers()
+                    .values()
+                    .forEach(driver -> new RunSweeper(runtime.parts, driver, runtime.allocations).start());
+            runtime.lookLater();
+            runtime.loop.start();
+            isOpen = true;
+            return runtime;
+        } finally {
+            if (!isOpen) {
+                machine.close();
+            }
+        }
+    }
+
+    /** Drivers come and go: a container engine may start after the client. */
+    private void lookLater() {
+        loop.after(
+                LOOK_MS,
+                () -> parts.offload(this::fingerprint, (found, fault) -> {
+                    if (found == null) {
+                        LOG.log(Level.WARNING, "what this machine has cannot be found out", fault);
+                    } else {
+                        onLook(found);
+                    }
+                    lookLater();
+                }));
+    }
+
+    /** A driver that is missing once may only be busy; it is gone when two looks in a row do not find it. */
+    private void onLook(Node look) {
+        Announcement before = announcement;
+        Node found = published(look); // They may have changed since the look.
+        Node now = lasting(found);
+        boolean hasAll = found.equipment()
+                .drivers()
+                .keySet()
+                .containsAll(before.node.equipment().drivers().keySet());
+        if (!now.equals(lasting(before.node)) && (hasAll || now.equals(lastLook))) {
+            announcement = new Announcement(found, before.changeCount + 1);
+        }
+        lastLook = now;
+    }
+
+    /** Without how full the disk is. */
+    private static Node lasting(Node node) {
+        TreeMap<String, String> attributes = new TreeMap<>(node.attributes());
+        attributes.keySet().removeIf(name -> name.startsWith(STORAGE));
+        return node.toBuilder()
+                .attributes(attributes)
+                .capacity(
+                        new Resources(node.capacity().cpuMhz(), node.capacity().memoryMb(), 0))
+                .build();
+    }
+
+    /** This machine as a node, as servers should know it. */
+    public Node node() {
+        return announcement.node;
+    }
+
+    /** How often {@link #node} has changed: after a change, servers must be told. */
+    public long nodeChangeCount() {
+        return announcement.changeCount;
+    }
+
+    /** This machine as a node, now: drivers may have come or gone, and the disk may be fuller. Blocks. */
+    public Node fingerprint() throws IOException {
+        return published(machine.onHost(
+                () -> NodeFingerprint.ofThisMachine()
+                        .with(config.settings().machine())
+                        .describe(declared, config.reserved(), drivers(), config.directory()),
+                declared));
+    }
+
+    /** What each driver says about itself now. Blocks. */
+    public SortedMap<String, DriverStatus> drivers() {
+        return machine.driverStatuses();
+    }
+
+    /**
+     * Runs an allocation. One that it runs already is updated in place; so it does no harm to repeat the call. The
+     * allocation begins when those have ended that hold its ports, cores or devices. After a reboot, tasks start again
+     * only when this is called.
+     */
+    public void run(AssignedAllocation allocation) {
+        loop.execute(() -> allocations.run(allocation));
+    }
+
+    /** Stops an allocation. Does nothing if it has ended, or is not known. */
+    public void stop(AllocationId id, String reason) {
+        loop.execute(() -> allocations.stop(id, reason));
+    }
+
+    /** The allocations that it knows: those that run, and those that have ended but were not forgotten. */
+    public CompletionStage<Set<AllocationId>> allocations() {
+        return call(allocations::ids);
+    }
+
+    /** Collects ended allocations, and sends their data to replacements. */
+    public ClientDisk disk() {
+        return new ClientDisk(parts, allocations);
+    }
+
+    /** Deletes an allocation's files and everything that is known of it, as soon as it has ended. */
+    public void forget(AllocationId id) {
+        loop.execute(() -> allocations.forget(id));
+    }
+
+    /**
+     * The tasks of an allocation may read these variables now: the items of each, by its path. Their templates are
+     * written again if that makes a difference.
+     */
+    public void variablesChanged(AllocationId id, Map<String, Map<String, String>> items) {
+        loop.execute(() -> allocations.variablesChanged(id, items));
+    }
+
+    /** A server has answered. Until the first call, the client counts from its start. */
+    public void contacted() {
+        loop.execute(allocations::contacted);
+    }
+
+    /**
+     * How often {@link #contacted} is needed so that no allocation stops itself; {@code Long.MAX_VALUE} if none would.
+     */
+    public long contactIntervalMs() {
+        return allocations.contactIntervalMs();
+    }
+
+    /** Stops a task and starts it again; all running tasks of the allocation if {@code task} is empty. */
+    public CompletionStage<Void> restart(AllocationId id, String task) {
+        return call(() -> {
+            allocations.restart(id, task);
+            return null;
+        });
+    }
+
+    /** Stops the tasks of an allocation and runs all of them again in their order, also those that have ended. */
+    public CompletionStage<Void> restartAll(AllocationId id) {
+        return call(() -> {
+            allocations.restartAll(id);
+            return null;
+        });
+    }
+
+    /** Ends the shutdown delays of an allocation that is stopping. */
+    public void skipShutdownDelay(AllocationId id) {
+        loop.execute(() -> allocations.skipShutdownDelay(id));
+    }
+
+    /** Sends a signal to a task; to all running tasks of the allocation if {@code task} is empty. */
+    public CompletionStage<Void> signal(AllocationId id, String task, String signal) {
+        return call(() -> allocations.signalled(id, task))
+                .thenCompose(running -> work(() -> {
+                    for (RunningTask one : running.values()) {
+                        one.signal(signal);
+                    }
+                    return null;
+                }));
+    }
+
+    /** An allocation as it was last assigned; fails if it is not known. */
+    public CompletionStage<AssignedAllocation> assigned(AllocationId id) {
+        return call(() -> allocations.assigned(id));
+    }
+
+    /** Runs a command beside a task; see {@link RunningTask#exec}. */
+    public CompletionStage<ExecSession> exec(AllocationId id, String task, ExecCommand command, ExecOutput output) {
+        if (config.settings().isRemoteExecDisabled()) {
+            return CompletableFuture.failedFuture(
+                    new OperatingFault("this node runs no commands beside tasks: it has client.disable_remote_exec"));
+        }
+        return call(() -> allocations.running(id, task))
+                .thenCompose(
+                        running -> work(() -> running.values().iterator().next().exec(command, output)));
+    }
+
+    /** What the running tasks of an allocation use, by name. */
+    public CompletionStage<SortedMap<String, TaskStats>> stats(AllocationId id) {
+        return call(() -> allocations.running(id, ""))
+                .thenCompose(running -> work(() -> {
+                    SortedMap<String, TaskStats> stats = new TreeMap<>();
+                    for (var one : running.entrySet()) {
+                        stats.put(one.getKey(), one.getValue().stats());
+                    }
+                    return stats;
+                }));
+    }
+
+    /**
+     * What the running tasks of an allocation have used lately, by name; may take half a second. Empty if none runs.
+     */
+    public CompletionStage<SortedMap<String, Measurement<TaskStats>>> measureTasks(AllocationId id) {
+        return call(() -> {
+                    Map<AllocationId, SortedMap<String, RunningTask>> running = allocations.running();
+                    return usage.tasks(
+                            running.getOrDefault(id, Collections.emptySortedMap()),
+                            running.values().stream()
+                                    .flatMap(tasks -> tasks.values().stream())
+                                    .toList());
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** What this machine has used lately; may take half a second. */
+    public CompletionStage<Measurement<MachineCounters>> measureMachine() {
+        return call(usage::machine).thenCompose(Function.identity());
+    }
+
+    /** The latest answers of an allocation's checks. Reports have them as they were when a check last changed. */
+    public CompletionStage<List<CheckResult>> checks(AllocationId id) {
+        return call(() -> allocations.checks(id));
+    }
+
+    /** What a task has written. */
+    public CompletionStage<TaskLog> log(AllocationId id, String task, boolean isError) {
+        return call(() -> allocations.log(id, task, isError));
+    }
+
+    /** The files of an allocation. */
+    public CompletionStage<AllocationFiles> files(AllocationId id) {
+        return call(() -> allocations.files(id));
+    }
+
+    /**
+     * Lets jobs use a directory of this machine, also after a restart. One that has the same id is changed.
+     *
+     * @param id by which the servers know the volume
+     * @param name by which jobs ask for it
+     * @param path an existing directory; empty to make one, which is deleted with the volume
+     * @return where the volume is; fails with a sentence if the node cannot have it
+     */
+    public CompletionStage<String> addVolume(String id, String name, String path) {
+        return work(() -> volumes.add(id, name, path)).whenComplete((place, fault) -> loop.execute(this::announce));
+    }
+
+    /** Ends {@link #addVolume}. Fails while an allocation uses the volume; does nothing if there is none. */
+    public CompletionStage<Void> removeVolume(String id) {
+        return call(() -> {
+                    allocations.refuseIfUsed(volumes.nameOf(id));
+                    return id;
+                })
+                .thenCompose(unused -> work(() -> {
+                    volumes.remove(id);
+                    return null;
+                }))
+                .thenRun(() -> loop.execute(this::announce));
+    }
+
+    /** The metadata of the node. */
+    public NodeMeta meta() {
+        return meta.current();
+    }
+
+    /**
+     * Changes the metadata of the node, also for later clients, and tells the servers. Running tasks keep their
+     * environment.
+     *
+     * @param changes null removes a key
+     * @return fails with an {@link OperatingFault} as its cause if a change is invalid; then none is applied
+     */
+    public CompletionStage<NodeMeta> applyMeta(Map<String, @Nullable String> changes) {
+        return work(() -> meta.apply(node(), changes))
+                .thenCompose(changed -> call(() -> {
+                    announce();
+                    return changed;
+                }));
+    }
+
+    /** {@code node} with what operators have changed while the client ran. */
+    private Node published(Node node) {
+        return meta.publishedBy(volumes.publishedBy(node));
+    }
+
+    private void announce() {
+        Announcement before = announcement;
+        Node now = published(before.node);
+        if (!now.equals(before.node)) {
+            announcement = new Announcement(now, before.changeCount + 1);
+        }
+    }
+
+    /** Runs {@code action} on the client's thread, after all actions that have arrived so far. */
+    <T> CompletionStage<T> call(Callable<T> action) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        loop.execute(() -> complete(result, action));
+        return result;
+    }
+
+    private <T> CompletionStage<T> work(Callable<T> action) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        requests.execute(() -> complete(result, action));
+        return result;
+    }
+
+    private static <T> void complete(CompletableFuture<T> result, Callable<T> action) {
+        try {
+            result.complete(action.call());
+        } catch (Exception e) { // The caller's to handle, whatever it is.
+            result.completeExceptionally(e);
+        }
+    }
+
+    /** Ends the client, not its tasks. Waits a little for what its workers have begun. */
+    @Override
+    public void close() {
+        machine.close();
+        parts.artifacts().close();
+    }
+}

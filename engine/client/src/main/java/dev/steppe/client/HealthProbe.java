@@ -1,0 +1,157 @@
+package dev.steppe.client;
+
+import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.ExecCommand;
+import dev.steppe.client.driver.ExecSession;
+import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.jobspec.GroupSettings.Check;
+import dev.steppe.jobspec.GroupSettings.Request;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Asks once whether a service works. Called by workers, which it blocks for the check's time-out at most. */
+final class HealthProbe {
+    private static final int OUTPUT_MAX_BYTES = 1_024;
+    private static final int TOO_MANY_REQUESTS = 429;
+
+    private HealthProbe() {}
+
+    /**
+     * What a check answered.
+     *
+     * @param isWarning whether the service says that it works, but not well: a script by the exit code 1, an HTTP
+     *     server by the status 429
+     * @param output a few words, or what a script wrote
+     */
+    record Answer(boolean passes, boolean isWarning, String output) {
+        static Answer failed(String output) {
+            return new Answer(false, false, output);
+        }
+    }
+
+    /**
+     * Runs a check once.
+     *
+     * @param check with the values of its targets
+     * @param serviceLabel the port of a check that names none
+     * @param ports of the allocation
+     * @param task in which a script runs; null if it does not run
+     */
+    static Answer ask(Check check, String serviceLabel, List<TaskLaunch.Port> ports, @Nullable RunningTask task) {
+        try {
+            if (check.kind().equals("script")) {
+                return task == null
+                        ? Answer.failed("the task does not run")
+                        : script(check.command(), check.timeoutMs(), task);
+            }
+            String label = check.portLabel().isEmpty() ? serviceLabel : check.portLabel();
+            Optional<String> ofTask = task != null && check.isAtTask() ? task.address() : Optional.empty();
+            InetSocketAddress address = address(label, ports, ofTask);
+            return switch (check.kind()) {
+                case "http" -> http(check, address);
+                case "grpc" -> grpc(check, address);
+                default -> tcp(check, address);
+            };
+        } catch (IOException | DriverFault | IllegalArgumentException e) {
+            return Answer.failed(String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Answer.failed("the client ends");
+        }
+    }
+
+    /** A label names a port of the allocation, or is a number. Without an address of the task, the node's applies. */
+    private static InetSocketAddress address(String label, List<TaskLaunch.Port> ports, Optional<String> ofTask)
+            throws IOException {
+        for (TaskLaunch.Port port : ports) {
+            if (port.label().equals(label)) {
+                return InetSocketAddress.createUnresolved(
+                        ofTask.orElse(port.address()), ofTask.isPresent() ? port.to() : port.number());
+            }
+        }
+        if (portNumber(label) < 0) {
+            throw new IOException("the check has no port; name one by PortLabel");
+        }
+        return InetSocketAddress.createUnresolved(ofTask.orElse("127.0.0.1"), portNumber(label));
+    }
+
+    /** The port that a label gives as a number; -1 if it does not. */
+    static int portNumber(String label) {
+        boolean isNumber =
+                !label.isEmpty() && label.length() <= 5 && label.chars().allMatch(c -> c >= '0' && c <= '9');
+        return isNumber && Integer.parseInt(label) < 1 << 16 ? Integer.parseInt(label) : -1;
+    }
+
+    private static Answer grpc(Check check, InetSocketAddress address) throws IOException, InterruptedException {
+        String status = GrpcCheck.status(check.request(), address, check.timeoutMs());
+        return new Answer(
+                status.equals(GrpcCheck.SERVING),
+                false,
+                "gRPC " + address.getHostString() + ":" + address.getPort() + ": " + status);
+    }
+
+    private static Answer tcp(Check check, InetSocketAddress address) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.getHostString(), address.getPort()), timeoutMs(check));
+            return new Answer(true, false, "connected to " + address);
+        }
+    }
+
+    private static Answer http(Check check, InetSocketAddress address) throws IOException, InterruptedException {
+        Request request = check.request();
+        String host =
+                address.getHostString().contains(":") ? "[" + address.getHostString() + "]" : address.getHostString();
+        String path = request.path().startsWith("/") ? request.path() : "/" + request.path();
+        URI uri = URI.create(request.protocol() + "://" + host + ":" + address.getPort() + path);
+        int status = new HttpCheck(request, timeoutMs(check)).status(uri);
+        return new Answer(
+                status >= 200 && status < 300,
+                status == TOO_MANY_REQUESTS,
+                "HTTP " + request.method() + " " + uri + ": " + status);
+    }
+
+    /** Runs a command beside a task. Passes if its exit code is 0. */
+    static Answer script(List<String> command, long timeoutMs, RunningTask task)
+            throws DriverFault, InterruptedException {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        ExecSession session = task.exec(new ExecCommand(command, false), (isError, bytes) -> {
+            synchronized (output) {
+                output.write(bytes, 0, Math.min(bytes.length, OUTPUT_MAX_BYTES - output.size()));
+            }
+        });
+        try {
+            session.input().close();
+            Integer code = session.exit().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
+            synchronized (output) {
+                return new Answer(
+                        code == 0,
+                        code == 1,
+                        output.toString(StandardCharsets.UTF_8).strip());
+            }
+        } catch (TimeoutException e) {
+            session.kill();
+            return Answer.failed("the script did not end within " + timeoutMs + " ms");
+        } catch (InterruptedException e) {
+            session.kill();
+            throw e;
+        } catch (ExecutionException | IOException e) {
+            session.kill();
+            return Answer.failed(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+        }
+    }
+
+    private static int timeoutMs(Check check) {
+        return (int) Math.min(Integer.MAX_VALUE, check.timeoutMs());
+    }
+}

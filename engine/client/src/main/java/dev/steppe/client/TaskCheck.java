@@ -1,0 +1,333 @@
+package dev.steppe.client;
+
+import dev.steppe.client.JobCheck.Findings;
+import dev.steppe.client.artifact.ArtifactFault;
+import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.DriverValidator;
+import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.driver.TaskLimits;
+import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.client.template.TemplateUses;
+import dev.steppe.jobspec.GroupSettings;
+import dev.steppe.jobspec.GroupSettings.Check;
+import dev.steppe.jobspec.GroupSettings.Service;
+import dev.steppe.jobspec.GroupSettings.Template;
+import dev.steppe.jobspec.JobFinding;
+import dev.steppe.jobspec.JobFinding.Severity;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.condition.Preferences;
+import dev.steppe.model.condition.Spread;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Held;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of {@link JobCheck} that imagines an allocation of a group on an unknown node. Targets whose values come
+ * from the node, the meta or the environment stay as they are written; expanding them could take any amount of memory.
+ */
+final class TaskCheck {
+    private static final String TARGET = "${";
+    private static final TaskLaunch.Directories DIRECTORIES = new TaskDirectories(Path.of("/ALLOCATION")).of("TASK");
+    private static final TaskLimits LIMITS = new TaskLimits(1, 1, List.of(0), 1 << 20, 2 << 20);
+    private static final Node NODE = new Node(
+            "${node.unique.id}",
+            "${node.unique.name}",
+            "${node.datacenter}",
+            "${node.class}",
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new Resources(1, 1, 1));
+
+    /** Attributes that Nomad's clients report, and Steppe's do not. */
+    private static final List<String> UNKNOWN_ATTRIBUTES =
+            List.of("attr.consul.", "attr.platform.", "attr.unique.consul.", "attr.unique.platform.", "attr.vault.");
+
+    private final Job job;
+    private final TaskGroup group;
+    private final List<TaskLaunch.Port> ports;
+    private final TaskVariables variables;
+    /** The names that the tasks of the group set in their own environments. */
+    private final Set<String> declared = new TreeSet<>();
+
+    TaskCheck(Job job, TaskGroup group) {
+        this.job = job;
+        this.group = group;
+        ports = group.needs().network().ports().stream()
+                .map(port -> new TaskLaunch.Port(port.label(), "127.0.0.1", 1, 1))
+                .toList();
+        group.tasks().forEach(task -> declared.addAll(task.env().keySet()));
+        Task bare = group.tasks().get(0).toBuilder()
+                .env(new TreeMap<>())
+                .meta(new TreeMap<>())
+                .build();
+        Job withoutMeta = job.toBuilder()
+                .meta(new TreeMap<>())
+                .groups(List.of(group.toBuilder().meta(new TreeMap<>()).build()))
+                .build();
+        AssignedAllocation allocation = new AssignedAllocation(
+                new AllocationId(1, 1), new Allocation.Slot(job.key(), group.name(), 0), withoutMeta, Held.NONE);
+        variables = new TaskVariables(allocation, bare, NODE, "${node.region}", DIRECTORIES, ports, LIMITS, false);
+    }
+
+    /** @param driver null if it is not installed here */
+    void task(Task task, GroupSettings.Task settings, @Nullable DriverValidator driver, Findings findings) {
+        for (TaskRules.Rule rule : TaskRules.of(group, settings, DIRECTORIES, variables)) {
+            apply(rule, findings);
+        }
+        if (task.driver().isEmpty()) {
+            findings.add(Severity.UNSUPPORTED, "Driver", "is missing; name one such as docker or exec");
+        } else if (driver != null) {
+            config(task, settings, driver, findings);
+        }
+        for (int i = 0; i < settings.artifacts().size(); i++) {
+            scheme(
+                    "Artifacts[" + i + "].GetterSource",
+                    settings.artifacts().get(i).source(),
+                    findings);
+        }
+        for (int i = 0; i < settings.templates().size(); i++) {
+            template("Templates[" + i + "]", settings.templates().get(i), findings);
+        }
+        services(settings.services(), true, findings);
+        conditions(task.constraints(), new Preferences(task.affinities(), List.of()), findings);
+        targets("Meta", task.meta(), findings);
+        targets("Env", task.env(), findings);
+        targets("Config", settings.config(), findings);
+    }
+
+    private static void apply(TaskRules.Rule rule, Findings findings) {
+        try {
+            rule.check().run();
+        } catch (ArtifactFault violation) {
+            // On a node a target has a value, with which the address or checksum may well be right.
+            if (!quotesTarget(violation)) {
+                findings.add(rule.severity(), rule.field(), ": " + violation.getMessage());
+            }
+        } catch (DriverFault violation) {
+            findings.add(rule.severity(), rule.field(), ": " + violation.getMessage());
+        }
+    }
+
+    private static boolean quotesTarget(Exception violation) {
+        return String.valueOf(violation.getMessage()).contains(TARGET);
+    }
+
+    /** Refuses an address with targets if no value of theirs could make it one that clients fetch. */
+    private void scheme(String field, String source, Findings findings) {
+        String address = variables.replaced(source).toLowerCase(Locale.ROOT);
+        String known = address.substring(0, Math.max(0, address.indexOf(TARGET)));
+        if (Stream.of("http://", "https://").noneMatch(web -> known.startsWith(web) || web.startsWith(known))) {
+            findings.add(Severity.UNSUPPORTED, field, "cannot be fetched; clients know http:// and https:// only");
+        }
+    }
+
+    private void config(Task task, GroupSettings.Task settings, DriverValidator driver, Findings findings) {
+        if (!driver.hasOwnDns() && !settings.dns().equals(GroupSettings.Dns.NONE)) {
+            findings.add(
+                    Severity.IGNORED,
+                    "Driver",
+                    "is " + driver.name() + ", whose tasks use the node's resolver: network.dns has no effect on them");
+        }
+        for (int i = 0; i < settings.mounts().size() && !driver.hasOwnFiles(); i++) {
+            GroupSettings.Mount mount = settings.mounts().get(i);
+            if (!mount.isPrivate()) {
+                findings.add(
+                        Severity.UNSUPPORTED,
+                        "VolumeMounts[" + i + "].PropagationMode",
+                        "is " + mount.propagation() + ", but the driver " + driver.name() + " knows only private");
+            }
+            if (!mount.selinuxLabel().isEmpty()) {
+                findings.add(
+                        Severity.IGNORED,
+                        "VolumeMounts[" + i + "].SELinuxLabel",
+                        "has no effect: only the volumes of containers are relabelled");
+            }
+        }
+        try {
+            driver.validate(launch(task, settings))
+                    .forEach(warning -> findings.add(Severity.IGNORED, "Config", ": " + warning));
+        } catch (DriverFault violation) {
+            if (quotesTarget(violation)) {
+                findings.add(
+                        Severity.IGNORED,
+                        "Config",
+                        "can only be checked on a node; as it is written, " + violation.getMessage());
+            } else {
+                findings.add(Severity.UNSUPPORTED, "Config", ": " + violation.getMessage());
+            }
+        }
+    }
+
+    private TaskLaunch launch(Task task, GroupSettings.Task settings) {
+        return new TaskLaunch(
+                "check",
+                "check",
+                task.name(),
+                settings.user(),
+                TaskOptions.of(variables.replaced(settings.config())),
+                task.env(),
+                DIRECTORIES,
+                ports,
+                List.of(),
+                LIMITS);
+    }
+
+    private void template(String field, Template template, Findings findings) {
+        TemplateUses uses;
+        try {
+            uses = TemplateFiles.parsed(template, template.text()).uses();
+        } catch (DriverFault reportedByItsRule) {
+            return;
+        }
+        for (TemplateUses.Call read : TemplateVariables.reads(uses)) {
+            TaskRules.Check readable = () -> TemplateVariables.path(job, read.argument());
+            apply(
+                    new TaskRules.Rule(field, read.isConditional() ? Severity.IGNORED : Severity.UNSUPPORTED, readable),
+                    findings);
+        }
+        SortedSet<String> targets = new TreeSet<>();
+        uses.callsOf("env", "mustEnv").forEach(call -> targets.add(call.argument()));
+        unknown(field, targets, findings);
+        absentServices(field, template.text(), findings);
+    }
+
+    /** @param hasTask whether a script check that names no task has one to run in */
+    void services(List<Service> services, boolean hasTask, Findings findings) {
+        for (int i = 0; i < services.size(); i++) {
+            Service service = services.get(i);
+            for (int k = 0; k < service.checks().size(); k++) {
+                check(
+                        "Services[" + i + "].Checks[" + k + "]",
+                        service,
+                        service.checks().get(k),
+                        hasTask,
+                        findings);
+            }
+        }
+    }
+
+    private void check(String field, Service service, Check check, boolean hasTask, Findings findings) {
+        if (check.kind().equals("script")) {
+            boolean isKnown =
+                    group.tasks().stream().anyMatch(task -> task.name().equals(check.task()));
+            if (check.task().isEmpty() ? !hasTask : !isKnown) {
+                findings.add(
+                        Severity.INVALID,
+                        field + ".TaskName",
+                        "must name the task of the group in which the script runs");
+            }
+            if (check.command().get(0).isEmpty()) {
+                findings.add(Severity.INVALID, field + ".Command", "is missing; name a program");
+            }
+            return;
+        }
+        String label = check.portLabel().isEmpty() ? service.portLabel() : check.portLabel();
+        if (!label.contains(TARGET)
+                && HealthProbe.portNumber(label) < 0
+                && ports.stream().noneMatch(port -> port.label().equals(label))) {
+            findings.add(
+                    Severity.UNSUPPORTED,
+                    field + ".PortLabel",
+                    "names no port of the group, so the check can never pass");
+        }
+        for (String header : check.request().headers().keySet()) {
+            if (!HttpCheck.canSend(header)) {
+                findings.add(
+                        Severity.IGNORED, field + ".Header." + header, "has no effect: clients cannot set this header");
+            }
+        }
+    }
+
+    /** Warns of conditions on attributes that no client reports. */
+    void conditions(List<Constraint> constraints, Preferences preferences, Findings findings) {
+        targets("Constraints", constraints.stream().map(Constraint::left).toList(), findings);
+        targets(
+                "Affinities",
+                preferences.affinities().stream()
+                        .map(affinity -> affinity.condition().left())
+                        .toList(),
+                findings);
+        targets("Spreads", preferences.spreads().stream().map(Spread::attribute).toList(), findings);
+    }
+
+    /** Warns of what the texts within a map or list expect of a node, and no client provides. */
+    void targets(String field, Object value, Findings findings) {
+        String text = String.join("\n", texts(value).toList());
+        SortedSet<String> targets = new TreeSet<>();
+        for (int start = text.indexOf(TARGET); start >= 0; ) {
+            int end = text.indexOf('}', start);
+            if (end < 0) {
+                break;
+            } else if (text.startsWith("$", start - 1)) { // escaped for a shell
+                start = text.indexOf(TARGET, start + 1);
+                continue;
+            }
+            targets.add(text.substring(start + TARGET.length(), end).strip());
+            start = text.indexOf(TARGET, end);
+        }
+        unknown(field, targets, findings);
+        absentServices(field, text, findings);
+    }
+
+    /** Whether {@link #targets} finds nothing in the values, whatever their job is. */
+    static boolean isPlain(Map<String, String> values) {
+        List<JobFinding> found = new ArrayList<>();
+        Findings findings = new Findings(found::add, "", "");
+        for (String text : values.values()) {
+            absentServices("", text, findings);
+            if (text.contains(TARGET) || !found.isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static Stream<String> texts(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return map.values().stream().flatMap(TaskCheck::texts);
+        }
+        return value instanceof List<?> list ? list.stream().flatMap(TaskCheck::texts) : Stream.of(value.toString());
+    }
+
+    private void unknown(String field, SortedSet<String> targets, Findings findings) {
+        for (String target : targets) {
+            // A colon begins a default, which a shell fills in.
+            boolean isOfClient = target.startsWith("NOMAD_")
+                    && !target.contains(":")
+                    && !declared.contains(target)
+                    && Stream.of("NOMAD_META_", "NOMAD_JOB_PARENT_ID").noneMatch(target::startsWith);
+            if ((isOfClient && !variables.has(target))
+                    || UNKNOWN_ATTRIBUTES.stream().anyMatch(target::startsWith)) {
+                findings.add(Severity.IGNORED, field, "uses " + target + ", to which clients give no value");
+            }
+        }
+    }
+
+    private static void absentServices(String field, String text, Findings findings) {
+        if (text.contains("api.sock")) {
+            findings.add(Severity.IGNORED, field, "names api.sock, but clients offer tasks no socket of the API");
+        }
+        if (text.contains(".service.consul") || text.contains("/v1/service")) {
+            findings.add(
+                    Severity.IGNORED,
+                    field,
+                    "looks up services, but those of jobs are registered neither in Consul nor in a catalog");
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.steppe.client;
+
+import dev.steppe.client.TaskState.Phase;
+import dev.steppe.client.driver.TaskExit;
+import dev.steppe.jobspec.Times;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.EpochClock;
+
+/** What is reported about a task: its state, its times and its latest events. Owned by the client's thread. */
+final class TaskHistory {
+    private static final int EVENTS_MAX = 10;
+    private static final String RECEIVED = "Received";
+
+    private static final String FULL_DISK = "the disk of the node is full";
+
+    private final EpochClock clock;
+    private final BooleanSupplier isDiskFull;
+    private final List<TaskEvent> events;
+    private Phase phase;
+    private boolean hasFailed;
+    private int restartCount;
+    private long lastRestartMs;
+    private long startedAtMs;
+    private long finishedAtMs;
+
+    TaskHistory(ClientParts parts, TaskState start) {
+        clock = parts.config().epochClock();
+        isDiskFull = () ->
+                parts.machine().onHost(() -> DiskUsage.isFull(parts.config().directory()), false);
+        events = new ArrayList<>(start.events());
+        phase = start.phase();
+        hasFailed = start.failed();
+        restartCount = start.restarts();
+        lastRestartMs = start.lastRestartMs();
+        startedAtMs = start.startedAtMs();
+        finishedAtMs = start.finishedAtMs();
+    }
+
+    /** A task that has just arrived. */
+    static TaskState received(long nowMs) {
+        TaskEvent received = new TaskEvent(RECEIVED, nowMs, "Task received by client", new TreeMap<>());
+        return new TaskState(Phase.PENDING, false, 0, 0, 0, 0, List.of(received));
+    }
+
+    TaskState state() {
+        return new TaskState(phase, hasFailed, restartCount, lastRestartMs, startedAtMs, finishedAtMs, events);
+    }
+
+    Phase phase() {
+        return phase;
+    }
+
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /** Whether it has ever run. */
+    boolean hasStarted() {
+        return startedAtMs != 0;
+    }
+
+    void add(String type, String message) {
+        add(type, message, Map.of());
+    }
+
+    void add(String type, String message, Map<String, String> details) {
+        events.add(new TaskEvent(type, clock.time(), message, new TreeMap<>(details)));
+        if (events.size() > EVENTS_MAX) {
+            events.remove(0);
+        }
+    }
+
+    /** A start has failed. Programs seldom say so when a full disk is the cause. */
+    void failed(String type, String message) {
+        add(type, isDiskFull.getAsBoolean() ? message + "; " + FULL_DISK : message);
+    }
+
+    /** Whether anything has happened to the task itself since it arrived. */
+    boolean hasBegun() {
+        return events.stream()
+                .anyMatch(
+                        event -> !event.type().equals(RECEIVED) && !event.type().equals(DiskHandover.EVENT));
+    }
+
+    void started() {
+        phase = Phase.RUNNING;
+        startedAtMs = clock.time();
+        finishedAtMs = 0;
+        add("Started", "Task started by client");
+    }
+
+    void terminated(TaskExit exit) {
+        String signal = exit.signal() == 0 ? "" : ", Signal: " + exit.signal();
+        String reason = exit.reason().isEmpty() ? "" : ", Exit Message: \"" + exit.reason() + "\"";
+        String memory = exit.oomKilled() ? ", it had used up its memory" : "";
+        String disk = !exit.isSuccess() && isDiskFull.getAsBoolean() ? ", " + FULL_DISK : "";
+        Map<String, String> details = new TreeMap<>();
+        details.put("exit_code", Integer.toString(exit.exitCode()));
+        details.put("signal", Integer.toString(exit.signal()));
+        details.put("oom_killed", Boolean.toString(exit.oomKilled()));
+        if (!exit.reason().isEmpty()) {
+            details.put("exit_message", exit.reason());
+        }
+        add("Terminated", "Exit Code: " + exit.exitCode() + signal + reason + memory + disk, details);
+    }
+
+    /** It will be started again. */
+    void restarting(long delayMs) {
+        phase = Phase.PENDING;
+        restartCount++;
+        lastRestartMs = clock.time();
+        add(
+                "Restarting",
+                "Task restarting in " + (delayMs + 999) / 1_000 + "s",
+                Map.of("start_delay", Long.toString(delayMs * Times.NANOS_PER_MILLI)));
+    }
+
+    void died(boolean isFailure) {
+        phase = Phase.DEAD;
+        hasFailed = isFailure;
+        finishedAtMs = clock.time();
+    }
+}

@@ -1,0 +1,579 @@
+package dev.steppe.client;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.client.AllocationProgress.TaskProgress;
+import dev.steppe.client.AllocationProgress.WrittenTemplate;
+import dev.steppe.client.TaskState.Phase;
+import dev.steppe.client.artifact.ArtifactFault;
+import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.driver.TaskExit;
+import dev.steppe.jobspec.GroupSettings;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.need.TaskLife;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one task until it has ended for good: prepares it, starts it, starts it again as its policy says, and stops it.
+ * Tells its allocation about each change. Owned by the client's thread.
+ *
+ * <p>Each start is a numbered run. A driver starts a run once, however often it is asked, so a client that died at any
+ * point repeats its last step.
+ */
+final class TaskRunner {
+    private static final System.Logger LOG = System.getLogger(TaskRunner.class.getName());
+    private static final long AGAIN_MS = 10_000;
+    private static final Map<String, String> FAILS_TASK = Map.of("fails_task", "true");
+
+    private final ClientParts parts;
+    private final AssignedAllocation allocation;
+    private final TaskDirectories directories;
+    private final Runnable changed;
+    private final boolean endsBySuccess;
+    private final TaskHistory history;
+    private final RestartPolicy restarts;
+    private final StartGate gate;
+    private final TaskRuns runs;
+    private final TaskPreparation preparation = new TaskPreparation();
+    private final TaskStopper stopper;
+    private Task task;
+    private GroupSettings.Task settings;
+    private Step step;
+    private int runCount;
+    /** The latest run that an earlier client started; 0 = none. Beyond {@code runCount} if its record is outdated. */
+    private int inheritedRun;
+    /** By {@link ClientParts#steadyMs}. */
+    private long startedMs;
+
+    private String handle;
+    private boolean isPrepared;
+    private final TemplateUpdates templates;
+    private @Nullable RunningTask running;
+    private EventLoop.@Nullable Timer timer;
+    private boolean wasPaused;
+    private boolean isStopping;
+    /** Whether the task is stopped because it has failed. */
+    private boolean isFailing;
+
+    private boolean isRestarting;
+    /** Whether the restart that has begun counts as one after a failure. */
+    private boolean isUnhealthy;
+
+    /** Whether the task stops in order to wait for its phase again. */
+    private boolean isRewinding;
+    /** Whether it has not run since it was rewound. */
+    private boolean isRewound;
+
+    /** What the runner does now. */
+    private enum Step {
+        WAITING,
+        /** A worker prepares or starts the task, or finds it again. */
+        BUSY,
+        RUNNING,
+        /** Waits until it may start again. */
+        PAUSED,
+        DEAD
+    }
+
+    /**
+     * A task that is not started yet, or that an earlier client ran.
+     *
+     * @param endsBySuccess whether a success is the end; other tasks are started again after it
+     * @param changed called after each change
+     */
+    TaskRunner(
+            ClientParts parts,
+            AssignedAllocation allocation,
+            Task task,
+            GroupSettings.Task settings,
+            TaskDirectories directories,
+            boolean endsBySuccess,
+            @Nullable TaskProgress earlier,
+            StartGate gate,
+            Runnable changed) {
+        this.parts = parts;
+        this.allocation = allocation;
+        this.task = task;
+        this.settings = settings;
+        this.directories = directories;
+        this.endsBySuccess = endsBySuccess;
+        this.gate = gate;
+        this.changed = changed;
+        TaskProgress start = earlier != null
+                ? earlier
+                : new TaskProgress(TaskHistory.received(parts.epochMs()), 0, "", false, false, List.of(), List.of(), 0);
+        history = new TaskHistory(parts, start.state());
+        restarts = new RestartPolicy(start.restartsMs(), start.intervalStartMs(), parts.steadyMs());
+        runs = new TaskRuns(parts, allocation.id(), task);
+        stopper = new TaskStopper(parts, this, runs);
+        runCount = start.runCount();
+        handle = start.handle();
+        inheritedRun = handle.isEmpty() ? 0 : runCount;
+        startedMs = Math.min(start.state().startedAtMs(), parts.steadyMs());
+        isPrepared = start.isPrepared();
+        templates = new TemplateUpdates(parts, this, start.templates());
+        wasPaused = start.isPaused();
+        step = history.phase() == Phase.DEAD ? Step.DEAD : Step.WAITING;
+    }
+
+    /** What a later client must know. */
+    TaskProgress progress() {
+        return new TaskProgress(
+                history.state(),
+                runCount,
+                handle,
+                isPrepared,
+                step == Step.PAUSED || wasPaused,
+                templates.known(),
+                restarts.restartsMs(),
+                restarts.intervalStartMs());
+    }
+
+    String name() {
+        return task.name();
+    }
+
+    TaskLife life() {
+        return task.life();
+    }
+
+    TaskHistory history() {
+        return history;
+    }
+
+    boolean isDead() {
+        return step == Step.DEAD;
+    }
+
+    boolean isRunning() {
+        return step == Step.RUNNING && !isStopping && !isRestarting;
+    }
+
+    /** Whether the task is being stopped for good, or is dead. */
+    boolean isEnding() {
+        return isStopping || step == Step.DEAD;
+    }
+
+    boolean isRewinding() {
+        return isRewinding;
+    }
+
+    /** Whether the task has started, and again if it was rewound. */
+    boolean hasStarted() {
+        return history.hasStarted() && !isRewound;
+    }
+
+    /** Whether its setup has begun. */
+    boolean hasBegun() {
+        return history.hasBegun();
+    }
+
+    /** Whether the run of an earlier client is being looked for. */
+    boolean isResuming() {
+        return step == Step.BUSY && inheritedRun > 0 && inheritedRun == runCount;
+    }
+
+    /** The time since its latest start. */
+    long sinceStartMs() {
+        return parts.steadyMs() - startedMs;
+    }
+
+    /** The task, if it runs. */
+    Optional<RunningTask> running() {
+        return step == Step.RUNNING ? Optional.ofNullable(running) : Optional.empty();
+    }
+
+    /** The {@code shutdown_delay} of its group precedes a restart. Before a stop, the allocation waits for it. */
+    void groupDelayChanged(long delayMs) {
+        stopper.groupDelayChanged(delayMs);
+    }
+
+    /** Takes policies that can change while the task runs. */
+    void update(Task newTask, GroupSettings.Task newSettings) {
+        task = newTask;
+        settings = newSettings;
+    }
+
+    /** Starts the task, or goes on where an earlier client was. Does nothing if it was called before. */
+    void start() {
+        if (step != Step.WAITING || isHeldBack()) {
+            return;
+        }
+        if (isRewound && isPrepared) {
+            wasPaused = false;
+            launch();
+        } else if (wasPaused) {
+            wasPaused = false;
+            pause(restarts.leftMs(settings.restart(), history.state().lastRestartMs(), parts.steadyMs()));
+        } else if (runCount > 0) {
+            resume();
+        } else {
+            step = Step.BUSY;
+            preparation.begin(parts, this, () -> setup().prepare(), this::prepared);
+        }
+    }
+
+    /** A run that exists is always looked for, and a poststop task cleans up whatever the servers want. */
+    private boolean isHeldBack() {
+        boolean isRunFound = inheritedRun > runCount || (inheritedRun > 0 && inheritedRun == runCount && !wasPaused);
+        return !isRunFound && life().phase() != TaskLife.Phase.POSTSTOP && !gate.isOpen();
+    }
+
+    TaskSetup setup() throws DriverFault {
+        return new TaskSetup(parts, allocation, task, settings, directories);
+    }
+
+    private void prepared(@Nullable List<WrittenTemplate> files, @Nullable Exception fault) {
+        if (isStopping) {
+            die(isFailing);
+        } else if (files == null) {
+            failed(fault instanceof ArtifactFault ? "Failed Artifact Download" : "Setup Failure", fault);
+        } else {
+            templates.prepared(files);
+            step = Step.PAUSED;
+            if (templates.missing().isEmpty()) {
+                templatesEnded(null);
+            } else {
+                changed.run();
+                templates.write();
+            }
+        }
+    }
+
+    /** All templates are written for the first time, or {@code fault} prevents that. */
+    void templatesEnded(@Nullable Exception fault) {
+        if (step != Step.PAUSED) {
+            return;
+        }
+        cancelTimer();
+        isPrepared = fault == null;
+        if (isPrepared) {
+            launch();
+        } else {
+            failed("Setup Failure", fault);
+        }
+    }
+
+    /** Begins the next run. */
+    private void launch() {
+        if (!isPrepared) {
+            step = Step.WAITING;
+            start();
+            return;
+        }
+        runCount = Math.max(runCount + 1, inheritedRun);
+        handle = "";
+        templates.starting();
+        run();
+    }
+
+    private void run() {
+        step = Step.BUSY;
+        changed.run();
+        int number = runCount;
+        SortedMap<String, String> variables = templates.variables();
+        runs.start(number, () -> setup().launch(runs.id(number), variables), this::driverEvent, this::started);
+    }
+
+    private void driverEvent(String message) {
+        if (step == Step.BUSY) {
+            record("Driver", message);
+        }
+    }
+
+    /** Whether the task runs this run, or may still take it over. */
+    boolean needs(String runId) {
+        int number = runs.numberOf(runId);
+        return step != Step.DEAD && number >= runCount && number <= Math.max(runCount, inheritedRun);
+    }
+
+    /** Takes over a run that may go on: the latest one, or one that the record lacks. False for all others. */
+    boolean adopt(String runId) {
+        int number = runs.numberOf(runId);
+        if (step == Step.DEAD || number < runCount) {
+            return false;
+        }
+        inheritedRun = Math.max(inheritedRun, number);
+        return true;
+    }
+
+    private void started(@Nullable RunningTask found, @Nullable Exception fault) {
+        if (found == null) {
+            if (isStopping) {
+                die(isFailing);
+            } else {
+                failed("Driver Failure", fault);
+            }
+            return;
+        }
+        handle = found.handle();
+        isRewound = false;
+        history.started();
+        startedMs = parts.steadyMs();
+        follow(found);
+    }
+
+    private void follow(RunningTask found) {
+        step = Step.RUNNING;
+        running = found;
+        int run = runCount;
+        found.exit()
+                .whenComplete((exit, fault) -> parts.loop()
+                        .execute(() ->
+                                ended(run, exit == null ? TaskExit.unseen("its driver failed: " + fault) : exit)));
+        if (isStopping || isRestarting) {
+            stopper.now(found);
+        }
+        changed.run();
+        templates.write();
+    }
+
+    /**
+     * Finds the run of an earlier client, or repeats its start if nobody knows whether it succeeded. As long as the
+     * driver is out of reach, the task may be running, so nothing else is started.
+     */
+    private void resume() {
+        if (handle.isEmpty() && isStopping && inheritedRun < runCount) {
+            die(false); // No driver knows the run.
+            return;
+        } else if (handle.isEmpty()) {
+            run();
+            return;
+        }
+        step = Step.BUSY;
+        String known = handle;
+        runs.call(() -> parts.driver(task.driver()).attach(known).orElse(null), (found, fault) -> {
+            if (found != null) {
+                follow(found);
+            } else if (fault == null) {
+                step = Step.RUNNING;
+                ended(runCount, TaskExit.unseen("the driver knows nothing about it any more"));
+            } else {
+                LOG.log(Level.WARNING, "{0} cannot be reached now: {1}", known, fault);
+                timer = parts.loop().after(AGAIN_MS, this::resume);
+            }
+        });
+    }
+
+    private void ended(int run, TaskExit exit) {
+        if (run != runCount || step != Step.RUNNING) {
+            return;
+        }
+        cancelTimer();
+        running = null;
+        stopper.ended();
+        history.terminated(exit);
+        if (isStopping) {
+            history.add("Killed", "Task successfully killed");
+            die(isFailing);
+        } else if (isRewinding) {
+            rewound();
+            changed.run();
+        } else if (isRestarting && !isUnhealthy) {
+            isRestarting = false;
+            history.restarting(0);
+            launch();
+        } else if (exit.isSuccess() && endsBySuccess && !isUnhealthy) {
+            die(false);
+        } else if (isInterruption(exit)) {
+            gate.interrupt();
+            rewound();
+            changed.run();
+        } else {
+            restart();
+        }
+    }
+
+    /** Whether the run ended with the machine, which is no failure of the task. */
+    private boolean isInterruption(TaskExit exit) {
+        return runCount <= inheritedRun && !isUnhealthy && (gate.isRebooted() || exit.exitCode() == TaskExit.UNKNOWN);
+    }
+
+    private void restart() {
+        isRestarting = false;
+        isRewinding = false;
+        isUnhealthy = false;
+        RestartPolicy.Decision decision = restarts.decide(settings.restart(), parts.steadyMs());
+        if (decision.delayMs() < 0) {
+            history.add("Not Restarting", decision.reason(), FAILS_TASK);
+            die(true);
+            return;
+        }
+        history.restarting(decision.delayMs());
+        pause(decision.delayMs());
+    }
+
+    private void pause(long delayMs) {
+        step = Step.PAUSED;
+        timer = parts.loop().after(delayMs, this::launch);
+        changed.run();
+        templates.write();
+    }
+
+    /** For people. */
+    static String sentence(@Nullable Exception fault) {
+        return fault instanceof OperatingFault known
+                ? String.valueOf(known.getMessage())
+                : "the client failed: " + fault;
+    }
+
+    private void failed(String type, @Nullable Exception fault) {
+        history.failed(type, sentence(fault));
+        boolean isLasting = (fault instanceof DriverFault driver && driver.isLasting())
+                || (fault instanceof ArtifactFault artifact && artifact.isLasting());
+        if (isLasting) {
+            history.add("Not Restarting", "Another attempt would fail as well", FAILS_TASK);
+            die(true);
+        } else {
+            restart();
+        }
+    }
+
+    private void die(boolean isFailure) {
+        step = Step.DEAD;
+        isRewinding = false;
+        history.died(isFailure);
+        handle = "";
+        changed.run();
+        runs.removeLater(Math.max(runCount, inheritedRun));
+    }
+
+    /** Ends a task that cannot run here, before anything of it has started. */
+    void refuse(String sentence) {
+        history.add("Failed Validation", sentence, FAILS_TASK);
+        die(true);
+    }
+
+    /**
+     * Stops the task for good: its signal first, and a kill after its time-out. A task that never ran is dead at once.
+     */
+    void stop() {
+        if (isEnding()) {
+            return;
+        }
+        isStopping = true;
+        runs.abandonStart();
+        preparation.cancel();
+        if (step == Step.WAITING && runCount > 0 && !wasPaused) {
+            resume();
+        } else if (step == Step.WAITING || step == Step.PAUSED) {
+            cancelTimer();
+            die(false);
+        } else if (step == Step.RUNNING) {
+            signalStopAfterDelay();
+        }
+    }
+
+    /** A task that is starting gets the signal when it has started. */
+    private void signalStopAfterDelay() {
+        running().ifPresent(stopper::afterDelay);
+    }
+
+    /** Ends the delay before the signal that stops the task, or omits it if it has not begun. */
+    void skipShutdownDelay() {
+        stopper.skipDelay();
+    }
+
+    /** Stops the task if it runs, and lets it wait for {@link #start} again, also if it has ended. */
+    void rewind(String message) {
+        if (isStopping || isRewinding || runCount == 0) {
+            return;
+        }
+        history.add("Restart Signaled", message);
+        if (step == Step.DEAD || step == Step.PAUSED) {
+            cancelTimer();
+            rewound();
+        } else if (step != Step.WAITING) {
+            isRewinding = true;
+            if (!isRestarting) {
+                isRestarting = true;
+                signalStopAfterDelay();
+            }
+        }
+    }
+
+    private void rewound() {
+        isRewinding = false;
+        isRestarting = false;
+        isUnhealthy = false;
+        isRewound = true;
+        wasPaused = true; // A later client begins a new run, too.
+        step = Step.WAITING;
+        history.restarting(0);
+    }
+
+    /** Stops the task and starts it again, without counting that as a restart after a failure. */
+    void restart(String message) {
+        if (step == Step.RUNNING && !isStopping && !isRestarting) {
+            history.add("Restart Signaled", message);
+            isRestarting = true;
+            signalStopAfterDelay();
+        }
+    }
+
+    /**
+     * Stops the task because its service does not work. What follows is up to its restart policy, as after a failure.
+     */
+    void restartUnhealthy(String message) {
+        if (isRunning()) {
+            isUnhealthy = true;
+            restart(message);
+        }
+    }
+
+    /** Stops the task for good, as one that has failed. */
+    void fail(String message) {
+        if (isRunning()) {
+            history.add("Killing", message, FAILS_TASK);
+            isFailing = true;
+            stop();
+        }
+    }
+
+    /** The task may read these variables now. */
+    void variablesChanged(Map<String, Map<String, String>> items) {
+        templates.changed(items);
+    }
+
+    /** Whether a change of the variables matters to the task. */
+    boolean isWatchingVariables() {
+        return step != Step.DEAD && templates.areWatching();
+    }
+
+    GroupSettings.Task settings() {
+        return settings;
+    }
+
+    /** Whether its files are there, and no start has begun to read them. */
+    boolean hasFiles() {
+        return (isPrepared || templates.missing().isPresent())
+                && !isStopping
+                && (step == Step.RUNNING || step == Step.PAUSED);
+    }
+
+    /** Adds an event that people may want to know of. */
+    void record(String type, String message) {
+        history.add(type, message);
+        changed.run();
+    }
+
+    /** Something was changed that is stored. */
+    void changed() {
+        changed.run();
+    }
+
+    /** Records that a signal was sent. */
+    void signalled() {
+        record("Signaling", "Task being sent a signal");
+    }
+
+    private void cancelTimer() {
+        parts.loop().cancel(timer);
+        timer = null;
+    }
+}

@@ -1,0 +1,572 @@
+package dev.steppe.client.session;
+
+import dev.steppe.client.AllocationUpdate;
+import dev.steppe.client.AssignedAllocation;
+import dev.steppe.client.ClientListener;
+import dev.steppe.client.ClientRuntime;
+import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.link.GatewayClient;
+import dev.steppe.client.link.ServerRequests;
+import dev.steppe.codec.JobCodec;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.RegisterNodes;
+import dev.steppe.command.Command.ReportAllocations;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Assigned;
+import dev.steppe.gateway.GatewayMessage.Assignment;
+import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.RefusalCode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registers the machine, sends its heartbeats, runs and stops what the servers want, and reports what became of it.
+ * While no server answers, the tasks go on, and the newest report of each allocation is kept.
+ *
+ * <p>Owned by the thread that also owns its {@link ServerRequests}; only {@link #changed} is called by another one.
+ */
+public final class ClientSession implements Agent, ClientListener {
+    /** Ended allocations that are remembered, so that a late answer does not start them again. */
+    private static final int ENDED_KEPT_MAX = 50;
+
+    private static final long RETRY_MS = 500;
+    /** Between two reports: an allocation that starts changes several times, and others may start with it. */
+    private static final long TOGETHER_MS = 50;
+    /** Reports of one command. */
+    private static final int REPORTS_MAX = 500;
+
+    private final ServerRequests servers;
+    private final NanoClock clock;
+    private final Consumer<String> warnings;
+    private final Map<AllocationId, Run> runs = new TreeMap<>();
+    /** Left when the servers wanted nothing here. They run on while the region is new: it may await its snapshot. */
+    private final Set<AllocationId> orphans = new TreeSet<>();
+
+    private final Deque<AllocationId> ended = new ArrayDeque<>();
+    /** The newest unreported change of each allocation. */
+    private final ConcurrentSkipListMap<AllocationId, AllocationUpdate> changes = new ConcurrentSkipListMap<>();
+
+    private final Attempt registration = new Attempt();
+    private final Attempt heartbeat = new Attempt();
+    private final Attempt watch = new Attempt();
+    private final Attempt report = new Attempt();
+    private final Attempt comparison = new Attempt();
+    private final JobCodec jobs = new JobCodec();
+    private final StoredTaskStates taskStates = new StoredTaskStates();
+    private final VariableWatch variableWatch;
+    private final ShutdownWatch shutdownWatch;
+    private final DiskRequests disks;
+    private @Nullable ClientRuntime runtime;
+    private volatile boolean isRegistered;
+    /** Changes of the machine that the servers know of. */
+    private long announcedChangeCount;
+
+    private long seenIndex;
+    private boolean isEverythingWanted;
+    /** When the latest heartbeat was sent. */
+    private long beatMs;
+    /** From then on, the servers may have missed this machine. */
+    private long leaseEndMs = Long.MAX_VALUE;
+    /** A connection was lost, or another leader has answered, whose state may have been restored from a backup. */
+    private boolean isComparisonWanted;
+    /** An answer was older than an earlier one; registering again tells why. */
+    private boolean isLogInDoubt;
+    /** The last refusal of the machine; each is passed on once. */
+    private String refusal = "";
+
+    /** A request that is repeated when it fails or is due again. */
+    private static final class Attempt {
+        private boolean isOpen;
+        private long dueMs = Long.MIN_VALUE;
+
+        boolean begin(long nowMs) {
+            boolean begins = !isOpen && nowMs >= dueMs;
+            isOpen |= begins;
+            return begins;
+        }
+
+        void makeDue() {
+            dueMs = Long.MIN_VALUE;
+        }
+
+        void end(long newDueMs) {
+            isOpen = false;
+            dueMs = newDueMs;
+        }
+    }
+
+    /** What this client knows of an allocation. */
+    private static final class Run {
+        /** -1 = found after a restart. */
+        private long jobVersion = -1;
+        /** What the servers want; the spec of another version may still be on its way. */
+        private @Nullable Assignment wanted;
+
+        private long specHash;
+        private long deploymentId;
+        private boolean isRequested;
+        private boolean isStopping;
+        private boolean hasEnded;
+        /** The newest report that was sent. */
+        private @Nullable AllocationUpdate reported;
+    }
+
+    /**
+     * A session that begins with {@link #start}.
+     *
+     * @param warnings receives a sentence for the operator when the servers refuse the machine
+     */
+    public ClientSession(GatewayClient servers, NanoClock clock, Consumer<String> warnings) {
+        this((ServerRequests) servers, clock, warnings);
+    }
+
+    /** The same over any connection, such as a simulated one. */
+    public ClientSession(ServerRequests servers, NanoClock clock, Consumer<String> warnings) {
+        this.servers = servers;
+        variableWatch = new VariableWatch(servers, this::nowMs);
+        shutdownWatch = new ShutdownWatch(servers, this::nowMs);
+        disks = new DiskRequests(
+                servers, () -> Objects.requireNonNull(runtime).node().id());
+        this.clock = clock;
+        this.warnings = warnings;
+    }
+
+    /** The client whose listener this session is; called once, before the session runs as an agent. */
+    public void start(ClientRuntime newRuntime) {
+        runtime = newRuntime;
+    }
+
+    /** Whether the servers know this machine. Any thread. */
+    public boolean isRegistered() {
+        return isRegistered;
+    }
+
+    @Override
+    public String roleName() {
+        return servers.roleName() + "-session";
+    }
+
+    @Override
+    public void changed(AllocationUpdate update) {
+        changes.put(update.id(), update);
+        if (update.status().isTerminal()) {
+            variableWatch.forget(update.id());
+        }
+    }
+
+    @Override
+    public CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id) {
+        return variables(id, List.of());
+    }
+
+    @Override
+    public CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id, String path) {
+        return variables(id, List.of(path));
+    }
+
+    private CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id, List<String> paths) {
+        CompletableFuture<Map<String, Map<String, String>>> answered = new CompletableFuture<>();
+        boolean isPosted = servers.post(() ->
+                servers.ask(requestId -> new GatewayMessage.ReadVariables(requestId, id, paths), answer -> {
+                    try {
+                        Map<String, Map<String, String>> items = itemsOf(answer);
+                        variableWatch.add(id, paths);
+                        answered.complete(items);
+                    } catch (DriverFault fault) {
+                        answered.completeExceptionally(fault);
+                    }
+                }));
+        if (!isPosted) {
+            answered.completeExceptionally(DriverFault.passing("too many requests to the servers are waiting"));
+        }
+        return answered;
+    }
+
+    @Override
+    public DiskRequests disks() {
+        return disks;
+    }
+
+    @Override
+    public void watchVariables(Set<AllocationId> allocations) {
+        variableWatch.want(allocations);
+    }
+
+    static Map<String, Map<String, String>> itemsOf(Answer answer) throws DriverFault {
+        if (answer instanceof GatewayMessage.Variables variables) {
+            return VariableItems.of(variables);
+        }
+        if (!(answer instanceof GatewayMessage.Refused refused)) {
+            throw DriverFault.passing("no server has answered with the variables of the task");
+        }
+        // The message of this code has the engine's id of the allocation, which users do not know.
+        throw DriverFault.passing(
+                refused.refusal().code() == RefusalCode.ALLOCATION_OF_OTHER_CLIENT
+                        ? "the servers give this allocation no variables: it has ended, or is not on this machine"
+                        : refused.sentence());
+    }
+
+    @Override
+    public int doWork() {
+        ClientRuntime client = runtime;
+        if (client == null) {
+            return 0;
+        }
+        long nowMs = nowMs();
+        if (!isRegistered) {
+            return registration.begin(nowMs) ? register(client) : 0;
+        }
+        int workCount = 0;
+        if ((isLogInDoubt || client.nodeChangeCount() != announcedChangeCount) && registration.begin(nowMs)) {
+            workCount += register(client);
+        }
+        if (nowMs - beatMs >= client.contactIntervalMs()) {
+            heartbeat.makeDue();
+        }
+        if (heartbeat.begin(nowMs)) {
+            workCount += beat(client);
+        }
+        if (watch.begin(nowMs)) {
+            workCount += watch(client);
+        }
+        if ((!changes.isEmpty() || taskStates.isDue(nowMs)) && report.begin(nowMs)) {
+            workCount += report(client);
+        }
+        if (isComparisonWanted && comparison.begin(nowMs)) {
+            workCount += compare(client);
+        }
+        workCount += variableWatch.doWork(client);
+        workCount += shutdownWatch.doWork(client);
+        return workCount;
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+    }
+
+    private int register(ClientRuntime client) {
+        long changeCount = client.nodeChangeCount();
+        long seenBeforeIndex = seenIndex;
+        RegisterNodes command = new RegisterNodes(List.of(client.node()));
+        servers.ask(requestId -> new GatewayMessage.Propose(requestId, command), answer -> {
+            isRegistered = answer instanceof GatewayMessage.Accepted;
+            announcedChangeCount = isRegistered ? changeCount : announcedChangeCount;
+            if (answer instanceof GatewayMessage.Accepted accepted) {
+                isLogInDoubt = false;
+                if (accepted.index() <= seenBeforeIndex) {
+                    // A new entry below a known one: the region was restored, or has begun anew.
+                    seenIndex = accepted.index();
+                    isEverythingWanted = true;
+                }
+            }
+            registration.end(nowMs() + RETRY_MS);
+            String sentence = answer instanceof GatewayMessage.Refused refused ? refused.sentence() : "";
+            if (!sentence.isEmpty() && !sentence.equals(refusal)) {
+                warnings.accept("the servers refuse this machine: " + sentence);
+            }
+            refusal = sentence;
+        });
+        return 1;
+    }
+
+    private int beat(ClientRuntime client) {
+        List<String> nodeIds = List.of(client.node().id());
+        long sentMs = nowMs();
+        beatMs = sentMs;
+        servers.ask(requestId -> new GatewayMessage.Renew(requestId, nodeIds), answer -> {
+            long dueMs = sentMs + RETRY_MS;
+            if (answer instanceof GatewayMessage.Renewed renewed) {
+                client.contacted();
+                isRegistered = renewed.unregisteredIds().isEmpty();
+                dueMs = Math.max(dueMs, sentMs + renewed.ttlMs() / 2);
+                if (nowMs() > leaseEndMs) {
+                    reportAgain();
+                }
+                leaseEndMs = renewed.ttlMs() == 0 ? Long.MAX_VALUE : dueMs + renewed.ttlMs() / 2;
+            }
+            heartbeat.end(dueMs);
+        });
+        return 1;
+    }
+
+    /** Servers that have missed this machine count its allocations as unknown until it reports on them. */
+    private void reportAgain() {
+        runs.forEach((id, run) -> {
+            if (run.reported != null && !run.hasEnded) {
+                changes.putIfAbsent(id, run.reported);
+            }
+        });
+        isComparisonWanted |= !runs.isEmpty();
+    }
+
+    private int watch(ClientRuntime client) {
+        String nodeId = client.node().id();
+        long sinceIndex = isEverythingWanted ? 0 : seenIndex;
+        isEverythingWanted = false;
+        servers.ask(requestId -> new GatewayMessage.Watch(requestId, nodeId, sinceIndex), answer -> {
+            boolean isNew = true;
+            if (answer instanceof Assigned assigned && assigned.index() >= seenIndex) {
+                onAssigned(client, assigned);
+            } else if (answer instanceof AssignmentChanges changes && changes.sinceIndex() == seenIndex) {
+                onChanges(client, changes);
+            } else {
+                // An older answer is of a server that has lost the leadership without knowing it, or of a shorter log.
+                isLogInDoubt |= answer instanceof Assigned;
+                // The clock of a machine that was suspended shows no gap, but its connections have ended.
+                isComparisonWanted |= answer instanceof GatewayMessage.Unknown && !runs.isEmpty();
+                isNew = false;
+                isEverythingWanted |= sinceIndex == 0;
+            }
+            watch.end(isNew ? Long.MIN_VALUE : nowMs() + RETRY_MS);
+        });
+        return 1;
+    }
+
+    private void onAssigned(ClientRuntime client, Assigned assigned) {
+        isComparisonWanted = true; // Also without allocations: the servers may await the end of a forgotten one.
+        seenIndex = assigned.index();
+        client.disk().compare(); // A forced garbage collection ends with this answer, too.
+        Set<AllocationId> wanted = new HashSet<>(); // look-up only
+        for (Assignment assignment : assigned.assignments()) {
+            wanted.add(assignment.id());
+            run(client, assignment);
+        }
+        orphans.clear();
+        runs.forEach((id, run) -> {
+            if (wanted.isEmpty() && !run.isStopping && !run.hasEnded) {
+                orphans.add(id);
+            } else if (!wanted.contains(id)) {
+                stop(client, id, run);
+            }
+        });
+    }
+
+    private void onChanges(ClientRuntime client, AssignmentChanges changes) {
+        seenIndex = changes.index();
+        changes.assignments().forEach(assignment -> run(client, assignment));
+        for (AllocationId id : changes.endedIds()) {
+            Run run = runs.get(id);
+            if (run != null) {
+                stop(client, id, run);
+            }
+        }
+    }
+
+    private void run(ClientRuntime client, Assignment assignment) {
+        Run run = run(assignment.id());
+        run.wanted = assignment;
+        if (run.jobVersion != assignment.jobVersion()) {
+            readSpec(client, run);
+        }
+    }
+
+    private void readSpec(ClientRuntime client, Run run) {
+        Assignment assignment = run.wanted;
+        if (assignment != null && !run.isRequested && !run.hasEnded) {
+            run.isRequested = true;
+            servers.ask(
+                    requestId -> new GatewayMessage.ReadSpec(requestId, assignment.id()),
+                    answer -> onSpec(client, assignment, run, answer));
+        }
+    }
+
+    private int compare(ClientRuntime client) {
+        isComparisonWanted = false;
+        String nodeId = client.node().id();
+        servers.ask(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId), answer -> {
+            if (answer instanceof GatewayMessage.AllocationStates known && !known.isRegionNew()) {
+                known.states().forEach(state -> compare(client, state));
+                known.states().forEach(state -> orphans.remove(state.id()));
+                stopOrphans(client);
+                known.stoppedIds().forEach(id -> reportEnd(client, id));
+            } else if (answer instanceof GatewayMessage.Refused) { // By servers of an older build.
+                stopOrphans(client);
+            } else {
+                isComparisonWanted |= !runs.isEmpty() || answer instanceof GatewayMessage.Unknown;
+            }
+            comparison.end(nowMs() + RETRY_MS);
+        });
+        return 1;
+    }
+
+    private void stopOrphans(ClientRuntime client) {
+        for (AllocationId id : orphans) {
+            Run run = runs.get(id);
+            if (run != null) {
+                stop(client, id, run);
+            }
+        }
+        orphans.clear();
+    }
+
+    /** Reads a spec again that is not the one of the servers, and repeats a report that they do not have. */
+    private void compare(ClientRuntime client, GatewayMessage.AllocationState state) {
+        Run run = runs.get(state.id());
+        if (run == null) {
+            return;
+        }
+        if (run.specHash != state.specHash() || run.deploymentId != state.deploymentId()) {
+            readSpec(client, run);
+        }
+        AllocationUpdate reported = run.reported;
+        if (reported != null && !AllocationReports.isKnown(reported, state)) {
+            taskStates.forget(state.id());
+            changes.putIfAbsent(state.id(), reported);
+        }
+    }
+
+    /**
+     * The servers keep the ports and volumes of a stopped allocation until its end, whose report they may have lost.
+     */
+    private void reportEnd(ClientRuntime client, AllocationId id) {
+        Run run = run(id);
+        stop(client, id, run);
+        AllocationUpdate reported = run.reported;
+        if (reported != null && reported.status().isTerminal()) {
+            taskStates.forget(id);
+            changes.putIfAbsent(id, reported);
+        }
+    }
+
+    private void stop(ClientRuntime client, AllocationId id, Run run) {
+        if (!run.isStopping && !run.hasEnded) {
+            run.isStopping = true;
+            shutdownWatch.stopping(id);
+            client.stop(id, "the allocation is no longer wanted on this machine");
+            if (run.reported == null) {
+                reportEndIfUnknown(client, id);
+            }
+        }
+    }
+
+    /** The client reports nothing about an allocation whose spec it never got, or whose record it has lost. */
+    private void reportEndIfUnknown(ClientRuntime client, AllocationId id) {
+        CompletionStage<Void> unused = client.allocations().thenAccept(knownIds -> {
+            if (!knownIds.contains(id)) {
+                changes.putIfAbsent(id, AllocationReports.forgotten(id));
+            }
+        });
+    }
+
+    private void onSpec(ClientRuntime client, Assignment assignment, Run run, Answer answer) {
+        run.isRequested = false;
+        if (answer instanceof GatewayMessage.Spec spec) {
+            run.jobVersion = spec.jobVersion();
+            run.specHash = jobs.specHash(spec.job());
+            run.deploymentId = spec.deploymentId();
+            AllocationUpdate reported = run.reported;
+            if (reported != null && reported.deploymentId() == run.deploymentId) {
+                // Sent before the deployment was known, as after a restart, it was without the health.
+                changes.putIfAbsent(assignment.id(), reported);
+            }
+            if (!run.isStopping && !run.hasEnded) {
+                client.contacted();
+                client.run(new AssignedAllocation(
+                        assignment.id(),
+                        assignment.slot(),
+                        spec.job(),
+                        spec.jobVersion(),
+                        spec.deploymentId(),
+                        assignment.held(),
+                        List.of()));
+            }
+            isEverythingWanted |= run.wanted != null && run.jobVersion < run.wanted.jobVersion();
+        } else {
+            isEverythingWanted = true; // The next answer names the allocation again, if it is still wanted.
+        }
+    }
+
+    private int report(ClientRuntime client) {
+        List<AllocationUpdate> updates = new ArrayList<>();
+        while (updates.size() < REPORTS_MAX) {
+            Map.Entry<AllocationId, AllocationUpdate> next = changes.pollFirstEntry();
+            if (next == null) {
+                break;
+            }
+            updates.add(next.getValue());
+            isEverythingWanted |= !runs.containsKey(next.getKey()); // Found after a restart, and perhaps not wanted.
+            run(next.getKey()).reported = next.getValue();
+            taskStates.changed(next.getValue(), nowMs());
+        }
+        send(client, updates);
+        return 1;
+    }
+
+    /** Task states go first: whoever sees that an allocation runs or has ended also sees its tasks so. */
+    private void send(ClientRuntime client, List<AllocationUpdate> updates) {
+        if (taskStates.isDue(nowMs())) {
+            Command command = taskStates.next();
+            servers.ask(requestId -> new GatewayMessage.Propose(requestId, command), answer -> {
+                if (answer instanceof GatewayMessage.Accepted) {
+                    taskStates.accepted();
+                    send(client, updates);
+                } else if (answer instanceof GatewayMessage.Refused) {
+                    taskStates.refused();
+                    send(client, updates);
+                } else {
+                    taskStates.lost();
+                    onReported(client, updates, false);
+                }
+            });
+        } else if (updates.isEmpty()) {
+            onReported(client, updates, true);
+        } else {
+            ReportAllocations command = new ReportAllocations(
+                    client.node().id(),
+                    updates.stream()
+                            .map(update -> AllocationReports.of(update, run(update.id()).deploymentId))
+                            .toList());
+            servers.ask(
+                    requestId -> new GatewayMessage.Propose(requestId, command),
+                    answer -> onReported(client, updates, answer instanceof GatewayMessage.Accepted));
+        }
+    }
+
+    private void onReported(ClientRuntime client, List<AllocationUpdate> updates, boolean isAccepted) {
+        report.end(nowMs() + (isAccepted ? TOGETHER_MS : RETRY_MS));
+        for (AllocationUpdate update : updates) {
+            if (!isAccepted) {
+                changes.putIfAbsent(update.id(), update);
+            } else if (update.status().isTerminal()) {
+                onEnded(client, update.id());
+            }
+        }
+    }
+
+    private Run run(AllocationId id) {
+        return runs.computeIfAbsent(id, unused -> new Run());
+    }
+
+    private void onEnded(ClientRuntime client, AllocationId id) {
+        Run run = run(id);
+        if (!run.hasEnded) {
+            run.hasEnded = true;
+            shutdownWatch.ended(id);
+            ended.addLast(id);
+            client.disk().release(id);
+        }
+        while (ended.size() > ENDED_KEPT_MAX) {
+            AllocationId oldest = ended.removeFirst();
+            runs.remove(oldest);
+            taskStates.forget(oldest);
+        }
+    }
+}

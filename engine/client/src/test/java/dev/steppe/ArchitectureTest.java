@@ -1,0 +1,28 @@
+package dev.steppe;
+
+import dev.steppe.architecture.ArchitectureContract;
+import dev.steppe.architecture.PackageTable;
+
+final class ArchitectureTest extends ArchitectureContract {
+    @Override
+    protected PackageTable table() {
+        return PackageTable.under("dev.steppe").ofOtherModules("""
+            budget codec command gateway ip jobspec model.condition model.job model.job.need
+            model.job.policy model.node model.placement model.refusal pattern runtime server text transport
+            """).packages("""
+            client.driver      | IO |
+            client.files       | IO |
+            client.link        | IO |
+            client.template    | IO |
+            download           | IO |
+            client.archive     | IO | client.files
+            client.fingerprint | IO | client.driver
+            client.docker      | IO | client.driver client.files
+            client.process     | IO | client.driver client.files
+            client.artifact    | IO | client.archive client.files download
+            client.qemu        | IO | client.driver client.files client.process
+            client             | IO | client.archive client.artifact client.driver client.files client.fingerprint client.template download
+            client.session     | IO | client client.driver client.link download
+            """);
+    }
+}

@@ -1,0 +1,94 @@
+package dev.steppe.client.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.client.AllocationUpdate;
+import dev.steppe.client.TaskEvent;
+import dev.steppe.client.TaskState;
+import dev.steppe.client.TaskState.Phase;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Which task states a client writes to the servers, and when. */
+final class StoredTaskStatesTest {
+    private final StoredTaskStates states = new StoredTaskStates();
+
+    private static AllocationUpdate update(long number, Phase phase, int restarts, String message) {
+        TaskEvent event = new TaskEvent("Event", 1, message, Collections.emptySortedMap());
+        TaskState task = new TaskState(phase, false, restarts, 0, 1, 2, Collections.nCopies(10, event));
+        return new AllocationUpdate(
+                new AllocationId(1, number),
+                ClientStatus.RUNNING,
+                0,
+                Health.UNKNOWN,
+                "",
+                new TreeMap<>(Map.of("main", task)),
+                List.of());
+    }
+
+    private List<Write> written() {
+        List<Write> writes = states.next().writes();
+        states.accepted();
+        return writes;
+    }
+
+    @Test
+    void manyAllocationsThatStartTogetherCostOneCommand() {
+        for (int number = 0; number < 40; number++) {
+            states.changed(update(number, Phase.PENDING, 0, "received"), 0);
+            assertFalse(states.isDue(0));
+        }
+        for (int number = 0; number < 40; number++) {
+            states.changed(update(number, Phase.RUNNING, 0, "started"), 0);
+        }
+        assertTrue(states.isDue(0));
+        assertEquals(40, written().size());
+        assertFalse(states.isDue(Long.MAX_VALUE - 1));
+    }
+
+    @Test
+    void anEventWithoutATransitionIsWrittenLaterAndAnEqualStateNever() {
+        states.changed(update(1, Phase.RUNNING, 0, "started"), 0);
+        written();
+        states.changed(update(1, Phase.RUNNING, 0, "started"), 0);
+        assertFalse(states.isDue(StoredTaskStates.EVENT_DELAY_MS));
+        states.changed(update(1, Phase.RUNNING, 0, "signalled"), 0);
+        assertFalse(states.isDue(StoredTaskStates.EVENT_DELAY_MS - 1));
+        assertTrue(states.isDue(StoredTaskStates.EVENT_DELAY_MS));
+    }
+
+    @Test
+    void lostWritesAreRepeatedWithTheNewestStates() {
+        states.changed(update(1, Phase.PENDING, 1, "first"), 0);
+        states.changed(update(2, Phase.PENDING, 1, "other"), 0);
+        states.next();
+        states.lost();
+        states.changed(update(1, Phase.PENDING, 2, "second"), 0);
+        List<Write> again = written();
+        assertEquals(2, again.size());
+        assertTrue(again.get(0).value().text().contains("second"));
+    }
+
+    @Test
+    void afterARefusalEachAllocationIsTriedOnceMoreAloneAndShortened() {
+        states.changed(update(1, Phase.DEAD, 0, "collected"), 0);
+        states.changed(update(2, Phase.DEAD, 0, "x".repeat(1_000)), 0);
+        states.next();
+        states.refused();
+        assertEquals(1, states.next().writes().size());
+        states.refused();
+        String text = written().get(0).value().text();
+        assertTrue(text.length() <= StoredTaskStates.PORTABLE_MAX_BYTES, "" + text.length());
+        assertEquals(3, text.split("x{1000}", -1).length - 1, "the oldest events are left out");
+        assertFalse(states.isDue(0));
+    }
+}

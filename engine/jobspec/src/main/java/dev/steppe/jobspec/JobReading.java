@@ -1,0 +1,37 @@
+package dev.steppe.jobspec;
+
+import dev.steppe.model.job.Job;
+import java.util.List;
+
+/** The result of reading a job document. */
+public sealed interface JobReading {
+    /**
+     * A valid job.
+     *
+     * @param warnings one for each field of the document that the job does not have
+     */
+    record Accepted(Job job, List<String> warnings) implements JobReading {
+        /** Takes an ordered copy. */
+        public Accepted {
+            warnings = List.copyOf(warnings);
+        }
+
+        /** A job that has all of its document. */
+        public Accepted(Job job) {
+            this(job, List.of());
+        }
+    }
+
+    /** The document was rejected, for at least one problem; problems are in document order. */
+    record Refused(List<DocumentProblem> problems) implements JobReading {
+        /** Takes an ordered copy. */
+        public Refused {
+            problems = List.copyOf(problems);
+        }
+
+        /** The sentences of all problems. */
+        public List<String> sentences() {
+            return problems.stream().map(DocumentProblem::sentence).toList();
+        }
+    }
+}

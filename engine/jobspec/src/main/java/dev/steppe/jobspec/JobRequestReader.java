@@ -1,0 +1,81 @@
+package dev.steppe.jobspec;
+
+import dev.steppe.jobspec.JobRequest.Malformed;
+import dev.steppe.model.job.Job;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads requests as {@link JobRequest#read} does, with equal results, but parses each template once (see
+ * {@link JobBody}). Jobs of one template share their objects, by which later checks recognize them. Whatever is wrong
+ * with a request is found and worded by reading it whole. Thread-safe.
+ */
+public final class JobRequestReader {
+    /** A power of two. A template has two places; a new one displaces the older of both. */
+    private static final int TEMPLATES_MAX = 256;
+
+    private final AtomicReferenceArray<@Nullable Template> templates = new AtomicReferenceArray<>(TEMPLATES_MAX);
+
+    /** A job that was accepted, with the bytes of its template and the namespace that replaced its own. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared, and never handed out.
+    private record Template(byte[][] bytes, String namespace, JobRequest.JobPart part) {}
+
+    /** A reader that knows no template. */
+    public JobRequestReader() {}
+
+    /** Reads a body; a {@code namespace} that is not empty replaces that of the job. */
+    public JobRequest read(JobBody body, String namespace) throws Malformed {
+        JobRequest accepted = body.hasTemplate() ? accepted(body, namespace) : null;
+        return accepted == null ? JobRequest.read(body.whole(), namespace) : accepted;
+    }
+
+    /** Null if the body is no JSON, or its job is refused. */
+    private @Nullable JobRequest accepted(JobBody body, String namespace) throws Malformed {
+        Json.Obj envelope = parsed(body.envelope());
+        if (envelope == null || !(envelope.member("Job") instanceof Json.Obj ownFields)) {
+            return null;
+        }
+        String wanted = JobRequest.namespaceOf(envelope, namespace);
+        int place = (body.templateHash() + 2 * wanted.hashCode()) & (TEMPLATES_MAX - 2);
+        Template template = find(place, body, wanted);
+        JobRequest.JobPart part = template == null ? null : instance(template.part(), ownFields);
+        if (part == null) {
+            Json.Obj whole = parsed(body.whole());
+            part = whole == null ? null : JobRequest.jobOf(whole, wanted);
+            if (part == null || part.reading() instanceof JobReading.Refused) {
+                return null;
+            }
+            if (template == null) {
+                templates.set(place + 1, templates.getAndSet(place, new Template(body.template(), wanted, part)));
+            }
+        }
+        return JobRequest.of(envelope, part);
+    }
+
+    private static Json.@Nullable Obj parsed(byte[] document) {
+        try {
+            return (Json.Obj) JsonText.parseWithoutPlaces(document, JobRequest.BODY_MAX_BYTES);
+        } catch (JsonText.Refused withoutItsPlace) {
+            return null;
+        }
+    }
+
+    private @Nullable Template find(int firstPlace, JobBody body, String namespace) {
+        for (int place = firstPlace; place <= firstPlace + 1; place++) {
+            Template template = templates.get(place);
+            if (template != null && template.namespace().equals(namespace) && body.hasTemplate(template.bytes())) {
+                return template;
+            }
+        }
+        return null;
+    }
+
+    private static JobRequest.@Nullable JobPart instance(JobRequest.JobPart template, Json.Obj ownFields) {
+        JobReading.Accepted first = (JobReading.Accepted) template.reading();
+        Job job = JobDocumentReader.instance(first.job(), ownFields);
+        return job == null
+                ? null
+                : new JobRequest.JobPart(
+                        new JobReading.Accepted(job, first.warnings()), template.region(), template.origin());
+    }
+}

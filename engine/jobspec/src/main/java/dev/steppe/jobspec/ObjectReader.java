@@ -1,0 +1,430 @@
+package dev.steppe.jobspec;
+
+import dev.steppe.model.job.JobRules;
+import dev.steppe.text.DurationText;
+import dev.steppe.text.NumberText;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Typed access to the members of one JSON object. A value of the wrong type or range is recorded as a problem and
+ * replaced by the default, so that one pass finds all problems. Null counts as absent. Names match in any letter case.
+ * Members that were never requested are available from {@link #rest()}.
+ */
+public final class ObjectReader {
+    /** A number with more integer digits cannot fit a long. */
+    static final int LONG_DIGITS = 19;
+
+    private final Json.Obj object;
+    private final String path;
+    private final Problems problems;
+    private final List<String> taken = new ArrayList<>(); // few: the names that the code knows
+    private final TreeMap<String, ObjectReader> parts = new TreeMap<>();
+    private final List<ObjectReader> items = new ArrayList<>();
+
+    /** @param path of the object; ends with a dot unless it is the document itself */
+    public ObjectReader(Json.Obj object, String path, Problems problems) {
+        this.object = object;
+        this.path = path;
+        this.problems = problems;
+    }
+
+    /** Collects the problems found. */
+    Problems problems() {
+        return problems;
+    }
+
+    /** The underlying object. */
+    public Json.Obj object() {
+        return object;
+    }
+
+    /** Whether {@code name} is present and not null. */
+    public boolean has(String name) {
+        Json value = object.member(name);
+        return value != null && !(value instanceof Json.Null);
+    }
+
+    /** Whether {@code name} is present and not null, false, 0 or empty. */
+    boolean says(String name) {
+        Json value = object.member(name);
+        return value != null && !value.isEmpty();
+    }
+
+    /** A string. */
+    public String text(String name, String whenAbsent) {
+        Json.Text text = as(name, Json.Text.class, "a text");
+        return text == null ? whenAbsent : text.value();
+    }
+
+    /** A boolean, possibly quoted. */
+    public boolean flag(String name, boolean whenAbsent) {
+        if (take(name) instanceof Json.Text text && isFlag(text.value())) {
+            return Boolean.parseBoolean(text.value());
+        }
+        Json.Bool flag = as(name, Json.Bool.class, "true or false");
+        return flag == null ? whenAbsent : flag.value();
+    }
+
+    private static boolean isFlag(String text) {
+        return text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false");
+    }
+
+    /** A count, 0 to 2,147,483,647. */
+    public int count(String name, int whenAbsent) {
+        return (int) number(name, whenAbsent, 0, Integer.MAX_VALUE);
+    }
+
+    /** An integer, {@code least} to 2,147,483,647; {@code least} may be negative. */
+    public int integer(String name, int whenAbsent, int least) {
+        return (int) number(name, whenAbsent, least, Integer.MAX_VALUE);
+    }
+
+    /** An index or version, from 0. */
+    public long index(String name, long whenAbsent) {
+        return number(name, whenAbsent, 0, Long.MAX_VALUE);
+    }
+
+    /** A decimal number, returned in millionths. */
+    public int millionths(String name, int whenAbsent) {
+        Json.Num number = numeral(name, "a number");
+        if (number == null) {
+            return whenAbsent;
+        }
+        double value = Double.parseDouble(number.digits());
+        if (Math.abs(value) > 1_000) {
+            problem(name, "is " + JsonText.printable(number.digits()) + "; it must be -1000 to 1000");
+            return whenAbsent;
+        }
+        return (int) Math.round(value * 1_000_000);
+    }
+
+    /** A constant of {@code type}, spelled as in {@code written}. */
+    public <E extends Enum<E>> E word(String name, Class<E> type, E whenAbsent) {
+        String text = text(name, "");
+        if (text.isEmpty()) {
+            return whenAbsent;
+        }
+        List<String> words = new ArrayList<>();
+        for (E one : type.getEnumConstants()) {
+            String word = one.name().toLowerCase(Locale.ROOT);
+            if (word.equals(text.strip().toLowerCase(Locale.ROOT).replace('-', '_'))) {
+                return one;
+            }
+            words.add(word);
+        }
+        problem(name, "is " + JsonText.printable(text) + "; write " + oneOf(words));
+        return whenAbsent;
+    }
+
+    /** A string in lower case, without surrounding blanks. */
+    public String keyword(String name, String whenAbsent) {
+        return text(name, whenAbsent).strip().toLowerCase(Locale.ROOT);
+    }
+
+    /** A network mode: a keyword, or {@code cni/} and a case-sensitive name. */
+    public String networkMode() {
+        String mode = text("Mode", "");
+        return mode.indexOf('/') < 0 ? keyword("Mode", "") : mode;
+    }
+
+    /** Joins words as {@code a, b or c}. */
+    static String oneOf(List<String> words) {
+        String last = words.get(words.size() - 1);
+        return words.size() == 1 ? last : String.join(", ", words.subList(0, words.size() - 1)) + " or " + last;
+    }
+
+    /** A duration, given in nanoseconds or as a string such as {@code 1h30m}; returned in milliseconds. */
+    public long timeMs(String name, long whenAbsentMs) {
+        long nanos;
+        if (take(name) instanceof Json.Text text) {
+            nanos = DurationText.nanosOf(text.value());
+            if (nanos < 0 || nanos > JobRules.TIME_MAX_MS * Times.NANOS_PER_MILLI) {
+                problem(name, "is " + JsonText.printable(text.value()) + "; write a time such as 30s or 1h30m");
+                return whenAbsentMs;
+            }
+        } else {
+            nanos = number(name, -1, 0, JobRules.TIME_MAX_MS * Times.NANOS_PER_MILLI);
+        }
+        if (nanos < 0) {
+            return whenAbsentMs;
+        }
+        if (nanos % Times.NANOS_PER_MILLI != 0 && !problems.isForgiving()) {
+            problem(name, "is " + nanos + " ns; write a multiple of 1000000, which is a millisecond");
+        }
+        return (nanos + Times.NANOS_PER_MILLI - 1) / Times.NANOS_PER_MILLI;
+    }
+
+    /** A time, given in RFC 3339 or Unix nanoseconds; returned in Unix milliseconds, 0 if absent or never. */
+    public long momentMs(String name) {
+        if (!(take(name) instanceof Json.Text text)) {
+            return number(name, 0, 0, Long.MAX_VALUE) / Times.NANOS_PER_MILLI;
+        }
+        long ms = text.value().isEmpty() ? 0 : Times.momentMs(text.value());
+        if (ms < 0) {
+            problem(
+                    name,
+                    "is " + JsonText.printable(text.value())
+                            + "; write a moment such as 2026-01-31T12:00:00Z, or Unix nanoseconds");
+        }
+        return Math.max(0, ms);
+    }
+
+    /** A list of strings. */
+    public List<String> texts(String name, List<String> whenAbsent) {
+        Json.Arr list = as(name, Json.Arr.class, "a list of texts");
+        if (list == null) {
+            return whenAbsent;
+        }
+        List<String> texts = new ArrayList<>();
+        for (int i = 0; i < list.items().size(); i++) {
+            Json item = list.items().get(i);
+            if (item instanceof Json.Text text) {
+                texts.add(text.value());
+            } else {
+                wrongKind(path + name + "[" + i + "]", item, "a text");
+            }
+        }
+        return texts;
+    }
+
+    /** A list of counts; empty if absent. */
+    public List<Integer> numbers(String name) {
+        Json.Arr list = as(name, Json.Arr.class, "a list of numbers");
+        List<Integer> numbers = new ArrayList<>();
+        for (int i = 0; list != null && i < list.items().size(); i++) {
+            Json item = list.items().get(i);
+            if (item instanceof Json.Num number && number.digits().matches("[0-9]{1,9}")) {
+                numbers.add(Integer.parseInt(number.digits(), 0, number.digits().length(), 10));
+            } else {
+                wrongKind(path + name + "[" + i + "]", item, "a number");
+            }
+        }
+        return numbers;
+    }
+
+    /** An object whose values are strings. */
+    public SortedMap<String, String> textMap(String name) {
+        Json.Obj map = as(name, Json.Obj.class, "an object of texts");
+        if (map == null) {
+            return Collections.emptySortedMap();
+        }
+        TreeMap<String, String> texts = new TreeMap<>();
+        map.members().forEach((key, item) -> {
+            if (item instanceof Json.Text text) {
+                texts.put(key, text.value());
+            } else if (problems.isForgiving() && (item instanceof Json.Num || item instanceof Json.Bool)) {
+                texts.put(key, item instanceof Json.Num number ? number.digits() : item.kind());
+            } else {
+                wrongKind(path + name + "." + JsonText.printable(key), item, "a text");
+            }
+        });
+        return texts;
+    }
+
+    /** An object; null if absent. Repeated calls return the same instance, which remembers the members already read. */
+    public @Nullable ObjectReader object(String name) {
+        ObjectReader known = parts.get(name);
+        if (known != null && has(name)) {
+            return known;
+        }
+        Json.Obj part = as(name, Json.Obj.class, "an object");
+        if (part == null) {
+            return null;
+        }
+        ObjectReader members = new ObjectReader(part, path + name + ".", problems);
+        parts.put(name, members);
+        return members;
+    }
+
+    /** An object; an empty one if absent. */
+    public ObjectReader part(String name) {
+        ObjectReader part = object(name);
+        return part == null
+                ? new ObjectReader(new Json.Obj(Collections.emptyMap(), object.place()), path + name + ".", problems)
+                : part;
+    }
+
+    /** A list of objects; empty if absent. */
+    public List<ObjectReader> objects(String name) {
+        Json.Arr list = as(name, Json.Arr.class, "a list of objects");
+        if (list == null) {
+            return List.of();
+        }
+        List<ObjectReader> objects = new ArrayList<>();
+        for (int i = 0; i < list.items().size(); i++) {
+            String at = path + name + "[" + i + "]";
+            if (list.items().get(i) instanceof Json.Obj obj) {
+                objects.add(new ObjectReader(obj, at + ".", problems));
+            } else {
+                wrongKind(at, list.items().get(i), "an object");
+            }
+        }
+        items.addAll(objects);
+        return objects;
+    }
+
+    /** An object whose values are objects, ordered by name; empty if absent. */
+    public SortedMap<String, ObjectReader> named(String name) {
+        TreeMap<String, ObjectReader> objects = new TreeMap<>();
+        Json.Obj map = as(name, Json.Obj.class, "an object of objects");
+        if (map != null) {
+            map.members().forEach((key, item) -> {
+                String at = path + name + "." + JsonText.printable(key);
+                if (item instanceof Json.Obj obj) {
+                    objects.put(key, new ObjectReader(obj, at + ".", problems));
+                } else if (!(item instanceof Json.Null)) {
+                    wrongKind(at, item, "an object");
+                }
+            });
+        }
+        return objects;
+    }
+
+    /** Marks members as known and ignored. */
+    void drop(String... names) {
+        for (String name : names) {
+            take(name);
+        }
+    }
+
+    /** Records a problem with the member {@code name}. */
+    public void problem(String name, String breach) {
+        Json value = object.member(name);
+        problems.add(path + name, value == null ? object.place() : value.place(), breach);
+    }
+
+    /**
+     * Records every unread, non-empty member as a problem, unless the reading is lenient. For objects whose unknown
+     * members cannot be kept.
+     */
+    void refuseRest() {
+        SortedMap<String, Json> rest = rest();
+        if (!problems.isForgiving()) {
+            rest.forEach((name, value) -> {
+                if (!value.isEmpty()) {
+                    problem(name, "is not known here; remove it");
+                }
+            });
+        }
+    }
+
+    /** All unread members by name. A name that differs from a known one only in letter case is a problem. */
+    SortedMap<String, Json> rest() {
+        TreeMap<String, Json> rest = new TreeMap<>();
+        object.members().forEach((name, value) -> {
+            if (!(value instanceof Json.Null) && !taken.contains(name)) {
+                taken.stream()
+                        .filter(name::equalsIgnoreCase)
+                        .findFirst()
+                        .ifPresent(known -> problem(name, "is not known; write it " + known));
+                rest.put(name, value);
+            }
+        });
+        return rest;
+    }
+
+    /** The paths of the fields that were never requested, here and in the objects that were. */
+    List<String> unread() {
+        List<String> unread = new ArrayList<>();
+        object.members().forEach((name, value) -> {
+            if (!taken.contains(name) && !(value instanceof Json.Null)) {
+                unread.add(pathOf(JsonText.printable(name)));
+            }
+        });
+        parts.values().forEach(part -> unread.addAll(part.unread()));
+        items.forEach(item -> unread.addAll(item.unread()));
+        return unread;
+    }
+
+    /** The path of the field {@code name} in the document. */
+    String pathOf(String name) {
+        return path + name;
+    }
+
+    /** The raw value of {@code name}, marked as read; null if absent. */
+    public @Nullable Json take(String name) {
+        String written = object.written(name);
+        if (object.members().containsKey(written) && !taken.contains(name)) {
+            taken.add(name);
+            if (!written.equals(name)) {
+                taken.add(written);
+            }
+        }
+        Json value = object.members().get(written);
+        return value instanceof Json.Null ? null : value;
+    }
+
+    private long number(String name, long whenAbsent, long least, long most) {
+        Json.Num number = numeral(name, "a whole number");
+        if (number == null) {
+            return whenAbsent;
+        }
+        BigDecimal value = valueOf(number);
+        String breach = null;
+        // Checked before the number is expanded: 1e999999999 would exhaust the memory.
+        boolean isHuge = value.precision() - value.scale() > LONG_DIGITS;
+        if (!isHuge && value.stripTrailingZeros().scale() > 0) {
+            breach = "a whole number";
+        } else if (value.compareTo(BigDecimal.valueOf(least)) < 0) {
+            breach = least + " or more";
+        } else if (isHuge || value.compareTo(BigDecimal.valueOf(most)) > 0) {
+            breach = "at most " + most;
+        }
+        if (breach == null) {
+            return value.longValueExact();
+        }
+        problem(name, "is " + JsonText.printable(number.digits()) + "; it must be " + breach);
+        return whenAbsent;
+    }
+
+    /** A number; a quoted one is accepted. */
+    private Json.@Nullable Num numeral(String name, String wanted) {
+        Json value = take(name);
+        if (value == null || value instanceof Json.Num) {
+            return (Json.Num) value;
+        }
+        NumberText quoted =
+                value instanceof Json.Text text ? NumberText.of(text.value().strip()) : null;
+        if (quoted == null || quoted.grouped() != null) {
+            wrongKind(path + name, value, wanted);
+            return null;
+        }
+        return new Json.Num(quoted.value().toString(), value.place());
+    }
+
+    private static BigDecimal valueOf(Json.Num number) {
+        try {
+            return new BigDecimal(number.digits());
+        } catch (NumberFormatException e) {
+            return new BigDecimal(number.digits().startsWith("-") ? "-1e99" : "1e99"); // The exponent exceeds an int.
+        }
+    }
+
+    /** The value of {@code name}; null if it is absent or of another type, which is recorded as a problem. */
+    private <T extends Json> @Nullable T as(String name, Class<T> kind, String wanted) {
+        Json value = take(name);
+        if (value == null || kind.isInstance(value)) {
+            return kind.cast(value);
+        }
+        wrongKind(path + name, value, wanted);
+        return null;
+    }
+
+    private void wrongKind(String at, Json value, String wanted) {
+        problems.add(at, value.place(), "is " + shown(value) + "; it must be " + wanted);
+    }
+
+    private static String shown(Json value) {
+        if (value instanceof Json.Text text) {
+            return '"' + JsonText.printable(text.value()) + '"';
+        }
+        return value instanceof Json.Num number ? JsonText.printable(number.digits()) : value.kind();
+    }
+}

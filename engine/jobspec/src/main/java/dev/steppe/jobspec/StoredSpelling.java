@@ -1,0 +1,81 @@
+package dev.steppe.jobspec;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.jobspec.JobBlocks.BlockType;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import java.util.Set;
+
+/**
+ * Gives a submitted job the bytes of its stored version wherever both mean the same. The engine compares kept fields by
+ * their bytes, and the stored version may have been spelled by an earlier release, or may name a default that the new
+ * one leaves out. Neither must make a new version or restart a task.
+ */
+public final class StoredSpelling {
+    private StoredSpelling() {}
+
+    /** The kept fields of a job, group or task. */
+    private record Kept(Opaque destructive, Opaque inPlace) {
+        Kept spelledAs(Kept stored, BlockType type) {
+            if (meansSame(stored, type)) {
+                return stored;
+            }
+            boolean restarts =
+                    !new Kept(destructive, Opaque.NONE).meansSame(new Kept(stored.destructive, Opaque.NONE), type);
+            return restarts ? this : new Kept(stored.destructive, inPlace);
+        }
+
+        private boolean meansSame(Kept other, BlockType type) {
+            try {
+                return equals(other) || meaning(type).equals(other.meaning(type));
+            } catch (OperatingFault noJson) {
+                return false; // An embedder may store any bytes.
+            }
+        }
+
+        private String meaning(BlockType type) throws OperatingFault {
+            return JsonText.compact(
+                    CanonicalFields.MEANING.of(type, KeptFields.together(destructive, inPlace, Set.of())));
+        }
+    }
+
+    /** A job that means the same as {@code job}, and equals {@code stored} in all that has not changed. */
+    public static Job of(Job job, Job stored) {
+        Kept kept =
+                new Kept(job.opaque(), Opaque.NONE).spelledAs(new Kept(stored.opaque(), Opaque.NONE), JobBlocks.JOB);
+        return job.toBuilder()
+                .opaque(kept.destructive())
+                .groups(job.groups().stream()
+                        .map(group -> stored.group(group.name())
+                                .map(before -> of(group, before))
+                                .orElse(group))
+                        .toList())
+                .build();
+    }
+
+    private static TaskGroup of(TaskGroup group, TaskGroup stored) {
+        Kept kept = new Kept(group.opaque(), group.loose())
+                .spelledAs(new Kept(stored.opaque(), stored.loose()), JobBlocks.GROUP);
+        return group.toBuilder()
+                .opaque(kept.destructive())
+                .loose(kept.inPlace())
+                .tasks(group.tasks().stream().map(task -> of(task, stored)).toList())
+                .build();
+    }
+
+    private static Task of(Task task, TaskGroup storedGroup) {
+        for (Task stored : storedGroup.tasks()) {
+            if (stored.name().equals(task.name())) {
+                Kept kept = new Kept(task.opaque(), task.loose())
+                        .spelledAs(new Kept(stored.opaque(), stored.loose()), JobBlocks.TASK);
+                return task.toBuilder()
+                        .opaque(kept.destructive())
+                        .loose(kept.inPlace())
+                        .build();
+            }
+        }
+        return task;
+    }
+}

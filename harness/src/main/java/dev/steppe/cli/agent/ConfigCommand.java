@@ -1,0 +1,90 @@
+package dev.steppe.cli.agent;
+
+import dev.steppe.agent.config.AgentConfigReader;
+import dev.steppe.agent.config.Setting;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code steppe config}: what an agent would be configured to. */
+@Command(
+        name = "config",
+        description = "Shows and validates the configuration of an agent.",
+        mixinStandardHelpOptions = true,
+        subcommands = {ConfigCommand.Explain.class, ConfigCommand.Validate.class},
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
+public final class ConfigCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    /** {@code steppe config explain}. */
+    @Command(
+            name = "explain",
+            description = "Prints each setting with its value and where that comes from.",
+            mixinStandardHelpOptions = true,
+            exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
+    static final class Explain implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private AgentSettings settings = new AgentSettings();
+
+        @Override
+        public Integer call() throws OperatingFault, IOException {
+            if (!settings.isGiven()) {
+                throw new ParameterException(spec.commandLine(), "--config is missing: name a file or a directory");
+            }
+            PrintWriter out = spec.commandLine().getOut();
+            AgentConfigReader.Reading reading = settings.read(Map.of());
+            for (Setting setting : reading.settings()) {
+                out.println(setting.path() + " = " + setting.value() + "    # " + setting.source());
+            }
+            warn(spec, reading);
+            return 0;
+        }
+    }
+
+    /** {@code steppe config validate}. */
+    @Command(
+            name = "validate",
+            description = "Reads a configuration as an agent would, and prints its problems and warnings.",
+            mixinStandardHelpOptions = true,
+            exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
+    static final class Validate implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Parameters(arity = "1..*", paramLabel = "FILE|DIR", description = "Configuration in HCL or JSON.")
+        private List<Path> places = List.of();
+
+        @Override
+        public Integer call() throws OperatingFault, IOException {
+            warn(spec, AgentConfigReader.read(places, System.getenv(), Map.of()));
+            spec.commandLine().getOut().println("The configuration is valid.");
+            return 0;
+        }
+    }
+
+    private static void warn(CommandSpec command, AgentConfigReader.Reading reading) {
+        PrintWriter err = command.commandLine().getErr();
+        reading.warnings().forEach(warning -> err.println("warning: " + warning));
+        err.flush();
+    }
+}

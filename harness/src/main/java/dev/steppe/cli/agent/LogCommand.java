@@ -1,0 +1,144 @@
+package dev.steppe.cli.agent;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
+import dev.steppe.console.OutputOptions;
+import dev.steppe.raft.log.LogIdentity;
+import dev.steppe.raft.log.LogInspection;
+import dev.steppe.raft.log.LogInspection.Verdict;
+import dev.steppe.raft.log.LogPosition;
+import dev.steppe.raft.node.EmptyHashFile;
+import dev.steppe.raft.node.SkipFile;
+import dev.steppe.raft.snapshot.SnapshotHeader;
+import dev.steppe.raft.snapshot.SnapshotPosition;
+import dev.steppe.raft.snapshot.SnapshotStore;
+import dev.steppe.raft.storage.StorageDirectory;
+import dev.steppe.raft.storage.file.ReadOnlyDirectory;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code steppe log}: inspects the data directory of a stopped server without changing it. Reads every byte that a
+ * start would read. The subcommands are {@link BackupCommand}, {@link RecoverCommand} and {@link SkipCommand}.
+ */
+@Command(
+        name = "log",
+        description = "Inspects, copies or repairs the data directory of a server.",
+        mixinStandardHelpOptions = true,
+        subcommands = {BackupCommand.class, RecoverCommand.class, SkipCommand.class},
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
+public final class LogCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    @Command(
+            name = "inspect",
+            description = "Shows the contents of a data directory by segment.",
+            mixinStandardHelpOptions = true,
+            exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
+    int inspect(
+            @Parameters(paramLabel = "DIR", description = "The data directory.") Path directory,
+            @Mixin OutputOptions output)
+            throws OperatingFault {
+        return look(directory, output, true);
+    }
+
+    @Command(
+            name = "verify",
+            description = "Checks whether a server could start with a data directory.",
+            mixinStandardHelpOptions = true,
+            exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
+    int verify(
+            @Parameters(paramLabel = "DIR", description = "The data directory.") Path directory,
+            @Mixin OutputOptions output)
+            throws OperatingFault {
+        return look(directory, output, false);
+    }
+
+    private static int look(Path path, OutputOptions output, boolean showsSegments) throws OperatingFault {
+        LogInspection inspection;
+        try (ReadOnlyDirectory directory = ReadOnlyDirectory.open(path)) {
+            inspection = withSmallFiles(LogInspection.of(directory, newestSnapshot(directory, output)), directory);
+        }
+        output.print(() -> LogDocument.text(inspection), out -> print(out, inspection, showsSegments));
+        return inspection.verdict() == Verdict.DAMAGED ? Console.ERROR_EXIT_CODE : 0;
+    }
+
+    /** Adds the files that a start reads besides log and snapshot; throws the fault of a start for damaged skips. */
+    private static LogInspection withSmallFiles(LogInspection inspection, StorageDirectory directory)
+            throws OperatingFault {
+        LogIdentity identity = LogInspection.identityOf(directory);
+        if (identity == null || inspection.verdict() == Verdict.DAMAGED) {
+            return inspection;
+        }
+        SkipFile.read(directory, identity.clusterId());
+        return EmptyHashFile.damage(directory, identity.clusterId())
+                .map(inspection::with)
+                .orElse(inspection);
+    }
+
+    /** The newest valid snapshot, which a start would use; invalid ones are reported. */
+    private static LogPosition newestSnapshot(StorageDirectory directory, OutputOptions output) throws OperatingFault {
+        LogIdentity identity = LogInspection.identityOf(directory);
+        if (identity == null) {
+            return LogPosition.ORIGIN;
+        }
+        SnapshotStore store = SnapshotStore.open(directory, identity.clusterId());
+        boolean isMoreUnknown = true;
+        while (isMoreUnknown) {
+            isMoreUnknown = store.verifyNext();
+        }
+        store.refusals().forEach(output::warn);
+        SnapshotHeader newest = store.newest();
+        if (newest == null) {
+            return LogPosition.ORIGIN;
+        }
+        SnapshotPosition position = newest.position();
+        return new LogPosition(position.index(), position.term(), position.chainCrc(), position.logTimeMs());
+    }
+
+    private static void print(PrintWriter out, LogInspection inspection, boolean showsSegments) {
+        out.println(sentence(inspection));
+        inspection.damagedCopies().forEach(copy -> out.println(copy.sentence()));
+        LogInspection.HardState hardState = inspection.hardState();
+        if (hardState != null) {
+            String vote = hardState.votedFor() < 0 ? "no vote" : "vote for " + hardState.votedFor();
+            out.println("term " + hardState.term() + ", " + vote + ", quarantine "
+                    + hardState.quarantine().toLowerCase(Locale.ROOT));
+        }
+        if (showsSegments) {
+            for (LogInspection.Segment segment : inspection.segments()) {
+                String entries = segment.firstIndex() == 0
+                        ? "no entries"
+                        : "entries " + segment.firstIndex() + " to " + segment.lastIndex();
+                out.println(segment.fileName() + ": " + entries + ", " + segment.lengthBytes() + " bytes");
+            }
+        }
+    }
+
+    private static String sentence(LogInspection inspection) {
+        String held = inspection.lastIndex() < inspection.firstIndex() || inspection.firstIndex() == 0
+                ? "no entries"
+                : "entries " + inspection.firstIndex() + " to " + inspection.lastIndex();
+        String forced = ", forced up to " + inspection.watermark().index() + " (term "
+                + inspection.watermark().term() + ")";
+        return switch (inspection.verdict()) {
+            case CLEAN -> "clean: " + held + forced;
+            case TORN_TAIL -> "torn tail at " + inspection.filePosition() + ", a start would cut it: " + held + forced;
+            case DAMAGED ->
+                "damaged at " + inspection.filePosition() + " (" + inspection.reason() + "), before it " + held
+                        + forced;
+        };
+    }
+}

@@ -1,0 +1,28 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RowLookup;
+import dev.steppe.base.OperatingFault;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code steppe alloc stop} */
+@Command(name = "stop", description = "Stops an allocation; its job starts another one.")
+final class AllocStopCommand extends ChangeCommand {
+    @Parameters(paramLabel = "ALLOCATION", description = "First digits of the id of the allocation.")
+    private String allocation = "";
+
+    AllocStopCommand() {}
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        String id = new RowLookup(agent)
+                .row(RowLookup.Kind.ALLOCATION, allocation)
+                .path("ID")
+                .asText();
+        JsonNode written = agent.put("/v1/allocation/" + id + "/stop", JsonNodeFactory.instance.objectNode());
+        return followEvaluation(agent, written.path("EvalID").asText(), "allocation " + id(id) + " stopped");
+    }
+}

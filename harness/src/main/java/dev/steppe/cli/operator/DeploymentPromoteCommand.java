@@ -1,0 +1,29 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RowLookup;
+import dev.steppe.base.OperatingFault;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code steppe deployment promote} */
+@Command(name = "promote", description = "Promotes the canaries of a deployment.")
+final class DeploymentPromoteCommand extends ChangeCommand {
+    @Parameters(paramLabel = "DEPLOYMENT", description = "First digits of the id of the deployment.")
+    private String deployment = "";
+
+    @Mixin
+    private PromotedGroups groups = new PromotedGroups();
+
+    DeploymentPromoteCommand() {}
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        JsonNode row = new RowLookup(agent).openDeployment(deployment);
+        String id = row.path("ID").asText();
+        JsonNode written = agent.put("/v1/deployment/promote/" + id, groups.body(id));
+        return follow(agent, row.path("JobID").asText(), written.path("EvalID").asText());
+    }
+}

@@ -1,0 +1,75 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RowLookup;
+import dev.steppe.base.OperatingFault;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A decision about one deployment, which takes effect at once. */
+abstract class DeploymentVerbCommand extends RemoteCommand {
+    private final String path;
+    private final String done;
+
+    @Parameters(paramLabel = "DEPLOYMENT", description = "First digits of the id of the deployment.")
+    private String deployment = "";
+
+    @Option(
+            names = {"--detach", "-detach"},
+            description = "Accepted for scripts written for Nomad; the command never waits.")
+    @SuppressWarnings("unused") // Only accepted.
+    private boolean isDetached;
+
+    private DeploymentVerbCommand(String path, String done) {
+        this.path = path;
+        this.done = done;
+    }
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        String id = new RowLookup(agent).openDeployment(deployment).path("ID").asText();
+        ObjectNode body = JsonNodeFactory.instance.objectNode().put("DeploymentID", id);
+        JsonNode written = agent.put("/v1/deployment/" + path + "/" + id, body.put("Pause", done.equals("paused")));
+        String evaluationId = written.path("EvalID").asText();
+        print(
+                root -> root.put("deploymentId", id).put("evaluationId", evaluationId),
+                text -> text.line("deployment " + id(id) + " " + done));
+        return 0;
+    }
+
+    /** {@code steppe deployment fail} */
+    @Command(name = "fail", description = "Ends a deployment as failed; the job may then be reverted.")
+    static final class Fail extends DeploymentVerbCommand {
+        Fail() {
+            super("fail", "failed");
+        }
+    }
+
+    /** {@code steppe deployment pause} */
+    @Command(name = "pause", description = "Pauses a deployment.")
+    static final class Pause extends DeploymentVerbCommand {
+        Pause() {
+            super("pause", "paused");
+        }
+    }
+
+    /** {@code steppe deployment resume} */
+    @Command(name = "resume", description = "Lets a paused deployment go on.")
+    static final class Resume extends DeploymentVerbCommand {
+        Resume() {
+            super("pause", "resumed");
+        }
+    }
+
+    /** {@code steppe deployment unblock} */
+    @Command(name = "unblock", description = "Ends the wait of a region for the others of its rollout.")
+    static final class Unblock extends DeploymentVerbCommand {
+        Unblock() {
+            super("unblock", "unblocked");
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.hcl.HclDocument;
+import dev.steppe.hcl.HclProblem;
+import dev.steppe.hcl.HclSection;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.quota.QuotaLimit;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A file that describes a namespace, node pool or quota, in HCL or JSON, converted to what an agent takes. */
+final class DescriptionFile {
+    private static final String STANDARD_INPUT = "-";
+    private static final int INPUT_MAX_BYTES = 1 << 20;
+
+    private DescriptionFile() {}
+
+    /** {@code name} is that of a file, or a dash for standard input. */
+    static ObjectNode namespace(String name) throws OperatingFault, IOException {
+        return read(name, root -> {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            json.put("Name", root.text("name", "")).put("Description", root.text("description", ""));
+            json.put("Quota", root.text("quota", ""));
+            json.put("Weight", root.whole("weight", 0, QueueSettings.WEIGHT_MAX, 0));
+            root.textMap("meta").forEach(json.putObject("Meta")::put);
+            HclSection capabilities = root.section("capabilities");
+            ObjectNode allowed = json.putObject("Capabilities");
+            texts(capabilities, "enabled_task_drivers", allowed.putArray("EnabledTaskDrivers"));
+            texts(capabilities, "disabled_task_drivers", allowed.putArray("DisabledTaskDrivers"));
+            texts(capabilities, "enabled_network_modes", allowed.putArray("EnabledNetworkModes"));
+            texts(capabilities, "disabled_network_modes", allowed.putArray("DisabledNetworkModes"));
+            return json;
+        });
+    }
+
+    private static void texts(HclSection section, String name, ArrayNode list) {
+        section.texts(name).forEach(list::add);
+    }
+
+    /** The same for a node pool. */
+    static ObjectNode nodePool(String name) throws OperatingFault, IOException {
+        return read(name, root -> {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            List<HclSection> pools = root.labelled("node_pool");
+            if (pools.size() != 1) {
+                root.problem("node_pool", "must stand here once: node_pool \"NAME\" { … }");
+                return json;
+            }
+            HclSection pool = pools.get(0);
+            json.put("Name", String.join(" ", pool.labels())).put("Description", pool.text("description", ""));
+            pool.textMap("meta").forEach(json.putObject("Meta")::put);
+            json.putNull("Reservation");
+            if (pool.has("reservation")) {
+                HclSection reservation = pool.section("reservation");
+                json.putObject("Reservation")
+                        .put("After", reservation.text("after", "never"))
+                        .put("ByPriority", reservation.flag("by_priority", true));
+            }
+            if (pool.has("scheduler_config")) {
+                HclSection scheduler = pool.section("scheduler_config");
+                ObjectNode own = json.putObject("SchedulerConfiguration");
+                own.put("SchedulerAlgorithm", scheduler.text("scheduler_algorithm", ""));
+                if (scheduler.has("memory_oversubscription_enabled")) {
+                    own.put("MemoryOversubscriptionEnabled", scheduler.flag("memory_oversubscription_enabled", false));
+                }
+            }
+            return json;
+        });
+    }
+
+    /** The same for a quota. */
+    static ObjectNode quota(String name) throws OperatingFault, IOException {
+        return read(name, root -> {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            json.put("Name", root.text("name", "")).put("Description", root.text("description", ""));
+            ArrayNode limits = json.putArray("Limits");
+            for (HclSection limit : root.sections("limit")) {
+                HclSection amounts = limit.section("region_limit");
+                ArrayNode devices = limits.addObject()
+                        .put("Region", limit.text("region", ""))
+                        .putObject("RegionLimit")
+                        .put("CPU", amount(amounts, "cpu"))
+                        .put("Cores", amount(amounts, "cores"))
+                        .put("MemoryMB", amount(amounts, "memory"))
+                        .put("MemoryMaxMB", amount(amounts, "memory_max"))
+                        .putArray("Devices");
+                for (HclSection device : amounts.labelled("device")) {
+                    devices.addObject()
+                            .put("Name", String.join(" ", device.labels()))
+                            .put("Count", amount(device, "count"));
+                }
+            }
+            return json;
+        });
+    }
+
+    private static long amount(HclSection section, String name) {
+        return section.whole(name, QuotaLimit.NONE_ALLOWED, Integer.MAX_VALUE, QuotaLimit.UNLIMITED);
+    }
+
+    private static ObjectNode read(String name, Function<HclSection, ObjectNode> convert)
+            throws OperatingFault, IOException {
+        HclDocument document = name.equals(STANDARD_INPUT)
+                ? HclDocument.parse("standard input", System.in.readNBytes(INPUT_MAX_BYTES))
+                : HclDocument.read(Path.of(name));
+        ObjectNode json = convert.apply(document.root());
+        List<HclProblem> problems = document.problems();
+        if (!problems.isEmpty()) {
+            throw new OperatingFault(
+                    problems.stream().map(HclProblem::text).collect(Collectors.joining(System.lineSeparator())));
+        }
+        return json;
+    }
+}

@@ -1,0 +1,87 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.cli.options.JobFileArgument;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code steppe job plan}: what {@code job run} would change, in each region. */
+@Command(
+        name = "plan",
+        description = "Shows what a submission would change, and changes nothing.",
+        exitCodeOnExecutionException = JobPlanCommand.ERROR_EXIT_CODE,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {"0:nothing would change", "1:something would change", "255:an error"})
+final class JobPlanCommand extends RemoteCommand {
+    static final int ERROR_EXIT_CODE = 255;
+
+    @Mixin
+    private JobFileArgument file = new JobFileArgument();
+
+    JobPlanCommand() {}
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+        JobFileArgument.Submission submission = file.read();
+        String id = submission.job().key().id();
+        List<String> regions = submission.regions().isEmpty() ? List.of(agent.region()) : submission.regions();
+        submission.body().put("Diff", true);
+        Map<String, JsonNode> plans = new LinkedHashMap<>();
+        for (String region : regions) {
+            plans.put(
+                    region,
+                    agent.inRegion(region).put("/v1/job/" + AgentClient.encoded(id) + "/plan", submission.body()));
+        }
+        warn(plans.values().iterator().next());
+        boolean isChange = plans.values().stream().anyMatch(JobPlanCommand::changesSomething);
+        print(
+                root -> {
+                    root.put("jobId", id).put("changes", isChange);
+                    root.put("checkIndex", checkIndex(plans));
+                    plans.forEach((region, plan) -> root.withArrayProperty("plans")
+                            .addObject()
+                            .put("region", region)
+                            .set("plan", plan));
+                },
+                text -> {
+                    plans.forEach((region, plan) -> {
+                        if (!region.isEmpty()) {
+                            text.line("region " + region);
+                        }
+                        PlanText.print(plan, text);
+                    });
+                    if (plans.size() > 1) {
+                        text.line("to submit exactly this: job run --check-index " + checkIndex(plans));
+                    }
+                });
+        return isChange ? 1 : 0;
+    }
+
+    /** What {@code job run --check-index} takes. */
+    private static String checkIndex(Map<String, JsonNode> plans) {
+        if (plans.size() == 1) {
+            return plans.values().iterator().next().path("JobModifyIndex").asText("0");
+        }
+        List<String> parts = new ArrayList<>();
+        plans.forEach((region, plan) ->
+                parts.add(region + ":" + plan.path("CheckIndex").asLong()));
+        return String.join(",", parts);
+    }
+
+    private static boolean changesSomething(JsonNode plan) {
+        boolean isChange = !plan.at("/Diff/Type").asText("None").equals("None");
+        for (JsonNode group : plan.at("/Annotations/DesiredTGUpdates")) {
+            for (Map.Entry<String, JsonNode> count : group.properties()) {
+                isChange |= !count.getKey().equals("Ignore") && count.getValue().asLong() > 0;
+            }
+        }
+        return isChange;
+    }
+}

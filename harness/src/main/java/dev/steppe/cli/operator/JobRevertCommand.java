@@ -1,0 +1,47 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RowLookup;
+import dev.steppe.base.OperatingFault;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code steppe job revert} */
+@Command(name = "revert", description = "Submits an earlier version of a job again.")
+final class JobRevertCommand extends ChangeCommand {
+    @Parameters(index = "0", paramLabel = "JOB", description = "Id of the job.")
+    private String job = "";
+
+    @Parameters(index = "1", paramLabel = "VERSION", description = "Number or tag of the version.")
+    private String version = "";
+
+    JobRevertCommand() {}
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        String path = "/v1/job/"
+                + AgentClient.encoded(new RowLookup(agent).job(job).path("ID").asText());
+        long number = number(agent.read(path + "/versions").path("Versions"));
+        JsonNode written = agent.put(
+                path + "/revert",
+                JsonNodeFactory.instance.objectNode().put("JobID", job).put("JobVersion", number));
+        return follow(agent, job, written.path("EvalID").asText());
+    }
+
+    private long number(JsonNode versions) throws OperatingFault {
+        List<String> known = new ArrayList<>();
+        for (JsonNode row : versions) {
+            String tag = row.at("/VersionTag/Name").asText("");
+            if (row.path("Version").asText().equals(version) || tag.equals(version)) {
+                return row.path("Version").asLong();
+            }
+            known.add(row.path("Version").asText() + (tag.isEmpty() ? "" : " (" + tag + ")"));
+        }
+        throw new OperatingFault(
+                "job " + job + " has no version " + version + ": choose one of " + String.join(", ", known));
+    }
+}

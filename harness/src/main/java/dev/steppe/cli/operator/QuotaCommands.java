@@ -1,0 +1,201 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.model.quota.QuotaLimit;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The commands of {@code steppe quota}. */
+final class QuotaCommands {
+    private static final String EXAMPLE = """
+            name        = "team"
+            description = "What the namespaces of the team may use together"
+
+            # In each value, 0 is unlimited and -1 allows nothing.
+            limit {
+              region = "global"
+              region_limit {
+                cpu        = 2500 # MHz
+                cores      = 0
+                memory     = 1000 # MiB
+                memory_max = 0
+                device "gpu" {
+                  count = 1
+                }
+              }
+            }
+            """;
+
+    private QuotaCommands() {}
+
+    private static JsonNode existing(AgentClient agent, String prefix, String name)
+            throws OperatingFault, InterruptedException {
+        JsonNode row = agent.find(prefix + AgentClient.encoded(name));
+        if (row == null) {
+            throw new OperatingFault("there is no quota \"" + name + "\" in this region: steppe quota list shows all");
+        }
+        return row;
+    }
+
+    /** {@code steppe quota init} */
+    @Command(name = "init", description = "Prints an example of a quota's file.")
+    static final class Init implements Runnable {
+        @Spec
+        private @Nullable CommandSpec spec;
+
+        Init() {}
+
+        @Override
+        public void run() {
+            EXAMPLE.lines().forEach(Objects.requireNonNull(spec).commandLine().getOut()::println);
+        }
+    }
+
+    /** {@code steppe quota list} */
+    @Command(name = "list", description = "Lists quotas.")
+    static final class All extends RemoteCommand {
+        All() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+            JsonNode quotas = agent.read("/v1/quotas");
+            List<List<String>> rows = quotas.valueStream()
+                    .map(row -> List.of(
+                            row.path("Name").asText(), row.path("Description").asText()))
+                    .toList();
+            print(root -> root.set("quotas", quotas), text -> text.table(List.of("QUOTA", "DESCRIPTION"), rows));
+            return 0;
+        }
+    }
+
+    /** {@code steppe quota status} */
+    @Command(name = "status", description = "Shows the limits of a quota, and what its namespaces use.")
+    static final class Status extends RemoteCommand {
+        @Parameters(paramLabel = "QUOTA", description = "Name of the quota.")
+        private String name = "";
+
+        Status() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+            JsonNode quota = existing(agent, "/v1/quota/", name);
+            JsonNode usage = existing(agent, "/v1/quota/usage/", name);
+            List<String> namespaces = agent.read("/v1/namespaces")
+                    .valueStream()
+                    .filter(row -> row.path("Quota").asText().equals(name))
+                    .map(row -> row.path("Name").asText())
+                    .toList();
+            print(
+                    root -> {
+                        root.set("quota", quota);
+                        root.set("usage", usage);
+                        namespaces.forEach(root.putArray("namespaces")::add);
+                    },
+                    text -> {
+                        text.line("quota " + name + ": "
+                                + quota.path("Description").asText());
+                        text.line("namespaces: " + (namespaces.isEmpty() ? "none" : String.join(", ", namespaces)));
+                        text.table(List.of("RESOURCE", "USED", "LIMIT"), rows(quota, usage));
+                    });
+            return 0;
+        }
+
+        /** The usage names the one limit that this region enforces. */
+        private static List<List<String>> rows(JsonNode quota, JsonNode usage) {
+            List<List<String>> rows = new ArrayList<>();
+            for (JsonNode limit : quota.path("Limits")) {
+                JsonNode allowed = limit.path("RegionLimit");
+                JsonNode used =
+                        usage.path("Used").path(limit.path("Hash").asText()).path("RegionLimit");
+                if (used.isMissingNode()) {
+                    continue;
+                }
+                rows.add(row("cpu (MHz)", used, allowed, "CPU"));
+                rows.add(row("cores", used, allowed, "Cores"));
+                rows.add(row("memory (MiB)", used, allowed, "MemoryMB"));
+                rows.add(row("memory_max (MiB)", used, allowed, "MemoryMaxMB"));
+                for (int i = 0; i < allowed.path("Devices").size(); i++) {
+                    JsonNode device = allowed.path("Devices").path(i);
+                    rows.add(row(
+                            "device " + device.path("Name").asText(),
+                            used.path("Devices").path(i),
+                            device,
+                            "Count"));
+                }
+            }
+            return rows;
+        }
+
+        private static List<String> row(String resource, JsonNode used, JsonNode allowed, String field) {
+            int limit = allowed.path(field).asInt();
+            return List.of(
+                    resource,
+                    used.path(field).asText(),
+                    limit == QuotaLimit.UNLIMITED ? "unlimited" : Integer.toString(Math.max(0, limit)));
+        }
+    }
+
+    /** {@code steppe quota inspect} */
+    @Command(name = "inspect", description = "Prints a quota as the API has it.")
+    static final class Inspect extends RemoteCommand {
+        @Parameters(paramLabel = "QUOTA", description = "Name of the quota.")
+        private String name = "";
+
+        Inspect() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+            JsonNode row = existing(agent, "/v1/quota/", name);
+            print(
+                    root -> root.set("quota", row),
+                    text -> row.toPrettyString().lines().forEach(text::line));
+            return 0;
+        }
+    }
+
+    /** {@code steppe quota apply} */
+    @Command(name = "apply", description = "Creates or changes a quota.")
+    static final class Apply extends RemoteCommand {
+        @Parameters(
+                paramLabel = "FILE",
+                description = "A file in HCL, as from steppe quota init; - for standard input.")
+        private String file = "";
+
+        Apply() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+            ObjectNode wanted = DescriptionFile.quota(file);
+            agent.put("/v1/quota", wanted);
+            String name = wanted.path("Name").asText();
+            print(root -> root.put("name", name), text -> text.line("quota " + name + " applied"));
+            return 0;
+        }
+    }
+
+    /** {@code steppe quota delete} */
+    @Command(name = "delete", description = "Deletes a quota that no namespace has.")
+    static final class Delete extends RemoteCommand {
+        @Parameters(paramLabel = "QUOTA", description = "Name of the quota.")
+        private String name = "";
+
+        Delete() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+            agent.delete("/v1/quota/" + AgentClient.encoded(name));
+            print(root -> root.put("name", name), text -> text.line("quota " + name + " deleted"));
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code steppe operator raft list-peers} */
+@Command(name = "list-peers", description = "Lists the servers of the region's Raft group.")
+final class RaftListPeersCommand extends RemoteCommand {
+    RaftListPeersCommand() {}
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        JsonNode servers = agent.read("/v1/operator/raft/configuration").path("Servers");
+        List<List<String>> rows = new ArrayList<>();
+        servers.forEach(row -> rows.add(List.of(
+                row.path("Node").asText(),
+                row.path("ID").asText(),
+                row.path("Address").asText(),
+                row.path("Leader").asBoolean() ? "leader" : "follower",
+                row.path("Voter").asBoolean() ? "yes" : "no")));
+        print(
+                root -> root.set("servers", servers),
+                text -> text.table(List.of("SERVER", "ID", "ADDRESS", "STATE", "VOTES"), rows));
+        return 0;
+    }
+}

@@ -1,0 +1,26 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code steppe rollout retry} */
+@Command(
+        name = "retry",
+        description = "Rolls the newest version out again. Regions that run it already have nothing to change.")
+final class RolloutRetryCommand extends ChangeCommand {
+    @Parameters(paramLabel = "JOB", description = "Id of a job with several regions.")
+    private String job = "";
+
+    RolloutRetryCommand() {}
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        JsonNode written =
+                agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/retry", JsonNodeFactory.instance.objectNode());
+        return follow(agent, job, written.path("EvalID").asText());
+    }
+}

@@ -1,0 +1,71 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A decision about the newest rollout of a job, in all of its regions or in one. */
+abstract class RolloutVerbCommand extends RemoteCommand {
+    private final String verb;
+
+    @Parameters(paramLabel = "JOB", description = "Id of a job with several regions.")
+    private String job = "";
+
+    @Option(
+            names = {"--only", "-only"},
+            paramLabel = "REGION",
+            description = "Only in this region.")
+    private String only = "";
+
+    private RolloutVerbCommand(String verb) {
+        this.verb = verb;
+    }
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        JsonNode rollout = agent.put(
+                "/v1/rollout/" + AgentClient.encoded(job) + "/" + verb,
+                JsonNodeFactory.instance.objectNode().put("Region", only));
+        print(root -> root.setAll(RolloutTable.members(rollout)), text -> RolloutTable.print(rollout, text));
+        return rollout.path("Problem").asText().isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
+    }
+
+    /** {@code steppe rollout hold} */
+    @Command(name = "hold", description = "Pauses a rollout. Regions keep their places, and none gives up.")
+    static final class Hold extends RolloutVerbCommand {
+        Hold() {
+            super("hold");
+        }
+    }
+
+    /** {@code steppe rollout resume} */
+    @Command(name = "resume", description = "Lets a paused rollout go on.")
+    static final class Resume extends RolloutVerbCommand {
+        Resume() {
+            super("resume");
+        }
+    }
+
+    /** {@code steppe rollout release} */
+    @Command(
+            name = "release",
+            description = "Approves complete regions: they no longer wait for time, an approval or other regions.")
+    static final class Release extends RolloutVerbCommand {
+        Release() {
+            super("release");
+        }
+    }
+
+    /** {@code steppe rollout abort} */
+    @Command(name = "abort", description = "Fails the rollout in every region in which it has not ended.")
+    static final class Abort extends RolloutVerbCommand {
+        Abort() {
+            super("abort");
+        }
+    }
+}

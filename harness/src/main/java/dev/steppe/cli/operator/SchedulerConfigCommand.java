@@ -1,0 +1,163 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** How a region schedules. */
+abstract class SchedulerConfigCommand extends RemoteCommand {
+    private static final String PATH = "/v1/operator/scheduler/configuration";
+
+    private SchedulerConfigCommand() {}
+
+    private static ObjectNode read(AgentClient agent) throws OperatingFault, InterruptedException {
+        return agent.read(PATH).withObject("/SchedulerConfig");
+    }
+
+    void print(JsonNode config) {
+        print(root -> root.set("configuration", config), text -> {
+            text.line("algorithm                  "
+                    + config.path("SchedulerAlgorithm").asText());
+            JsonNode preemption = config.path("PreemptionConfig");
+            text.line("preemption for service     " + onOff(preemption, "ServiceSchedulerEnabled"));
+            text.line("preemption for batch       " + onOff(preemption, "BatchSchedulerEnabled"));
+            text.line("preemption for system      " + onOff(preemption, "SystemSchedulerEnabled"));
+            text.line("preemption for sysbatch    " + onOff(preemption, "SysBatchSchedulerEnabled"));
+            text.line("memory oversubscription    " + onOff(config, "MemoryOversubscriptionEnabled"));
+            text.line("reject job registration    " + onOff(config, "RejectJobRegistration"));
+            text.line("pause planning             " + onOff(config, "PauseEvalBroker"));
+            JsonNode reservation = config.path("Reservation");
+            text.line("reserve nodes after        " + reservation.path("After").asText("never"));
+            text.line("reserve nodes by priority  " + onOff(reservation, "ByPriority"));
+        });
+    }
+
+    private static String onOff(JsonNode config, String name) {
+        return config.path(name).asBoolean() ? "on" : "off";
+    }
+
+    /** {@code steppe operator scheduler get-config} */
+    @Command(name = "get-config", description = "Shows how the region schedules.")
+    static final class Show extends SchedulerConfigCommand {
+        Show() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+            print(read(agent));
+            return 0;
+        }
+    }
+
+    /** {@code steppe operator scheduler set-config}: what is not named stays. */
+    @Command(name = "set-config", description = "Sets how the region schedules. What is not named stays.")
+    static final class Change extends SchedulerConfigCommand {
+        @Option(
+                names = {"--scheduler-algorithm", "-scheduler-algorithm"},
+                paramLabel = "binpack|spread|fgd",
+                description = "How nodes are chosen.")
+        private @Nullable String algorithm;
+
+        @Option(
+                names = {"--preempt-service-scheduler", "-preempt-service-scheduler"},
+                arity = "1",
+                paramLabel = "true|false",
+                description = "Whether service jobs may preempt others.")
+        private @Nullable Boolean preemptsForService;
+
+        @Option(
+                names = {"--preempt-batch-scheduler", "-preempt-batch-scheduler"},
+                arity = "1",
+                paramLabel = "true|false",
+                description = "Whether batch jobs may preempt others.")
+        private @Nullable Boolean preemptsForBatch;
+
+        @Option(
+                names = {"--preempt-system-scheduler", "-preempt-system-scheduler"},
+                arity = "1",
+                paramLabel = "true|false",
+                description = "Whether system jobs may preempt others.")
+        private @Nullable Boolean preemptsForSystem;
+
+        @Option(
+                names = {"--preempt-sysbatch-scheduler", "-preempt-sysbatch-scheduler"},
+                arity = "1",
+                paramLabel = "true|false",
+                description = "Whether sysbatch jobs may preempt others.")
+        private @Nullable Boolean preemptsForSysbatch;
+
+        @Option(
+                names = {"--memory-oversubscription", "-memory-oversubscription"},
+                arity = "1",
+                paramLabel = "true|false",
+                description = "Whether tasks may use more memory than they reserve.")
+        private @Nullable Boolean oversubscribesMemory;
+
+        @Option(
+                names = {"--reject-job-registration", "-reject-job-registration"},
+                arity = "1",
+                paramLabel = "true|false",
+                description = "Whether new jobs are refused.")
+        private @Nullable Boolean rejectsJobs;
+
+        @Option(
+                names = {"--pause-eval-broker", "-pause-eval-broker"},
+                arity = "1",
+                paramLabel = "true|false",
+                description = "Whether nothing is planned.")
+        private @Nullable Boolean pausesPlanning;
+
+        @Option(
+                names = {"--reserve-after", "-reserve-after"},
+                paramLabel = "DURATION|never",
+                description = "How long a job waits before it holds the nodes that it needs.")
+        private @Nullable String reserveAfter;
+
+        @Option(
+                names = {"--reserve-by-priority", "-reserve-by-priority"},
+                arity = "1",
+                paramLabel = "true|false",
+                description = "Whether a waiting job holds nodes against jobs of lower priority at once.")
+        private @Nullable Boolean reservesByPriority;
+
+        Change() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+            ObjectNode config = read(agent);
+            if (algorithm != null) {
+                config.put("SchedulerAlgorithm", algorithm);
+            }
+            ObjectNode preemption = config.withObject("/PreemptionConfig");
+            set(preemption, "ServiceSchedulerEnabled", preemptsForService);
+            set(preemption, "BatchSchedulerEnabled", preemptsForBatch);
+            set(preemption, "SystemSchedulerEnabled", preemptsForSystem);
+            set(preemption, "SysBatchSchedulerEnabled", preemptsForSysbatch);
+            set(config, "MemoryOversubscriptionEnabled", oversubscribesMemory);
+            set(config, "RejectJobRegistration", rejectsJobs);
+            set(config, "PauseEvalBroker", pausesPlanning);
+            if (reserveAfter != null) {
+                config.withObject("/Reservation").put("After", reserveAfter);
+            }
+            if (reservesByPriority != null) {
+                config.withObject("/Reservation").put("ByPriority", reservesByPriority);
+            }
+            JsonNode written =
+                    agent.put(PATH + "?cas=" + config.path("ModifyIndex").asLong(), config);
+            if (!written.path("Updated").asBoolean()) {
+                throw new OperatingFault("somebody else has just changed the configuration: look, and try again");
+            }
+            print(read(agent));
+            return 0;
+        }
+
+        private static void set(ObjectNode node, String name, @Nullable Boolean value) {
+            if (value != null) {
+                node.put(name, value);
+            }
+        }
+    }
+}

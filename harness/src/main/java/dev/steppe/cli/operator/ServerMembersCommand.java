@@ -1,0 +1,57 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RefusedByAgent;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+
+/** {@code steppe server members}: fails if a region has no leader. */
+@Command(name = "members", description = "Lists the servers, and tells which of them lead.")
+final class ServerMembersCommand extends RemoteCommand {
+    ServerMembersCommand() {}
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        JsonNode members = agent.read("/v1/agent/members").path("Members");
+        Map<String, String> leaders = new TreeMap<>();
+        Map<String, String> faults = new TreeMap<>();
+        for (JsonNode member : members) {
+            String region = member.at("/Tags/region").asText();
+            if (!leaders.containsKey(region) && !faults.containsKey(region)) {
+                try {
+                    leaders.put(
+                            region,
+                            agent.inRegion(region).read("/v1/status/leader").asText());
+                } catch (RefusedByAgent refusal) {
+                    faults.put(region, String.valueOf(refusal.getMessage()));
+                }
+            }
+        }
+        List<List<String>> rows = new ArrayList<>();
+        for (JsonNode member : members) {
+            String region = member.at("/Tags/region").asText();
+            String address =
+                    member.path("Addr").asText() + ":" + member.at("/Tags/port").asText();
+            rows.add(List.of(
+                    member.path("Name").asText(),
+                    address,
+                    region,
+                    member.path("Status").asText(),
+                    address.equals(leaders.get(region)) ? "yes" : "no"));
+        }
+        print(
+                root -> {
+                    root.set("members", members);
+                    leaders.forEach(root.putObject("leaders")::put);
+                },
+                text -> text.table(List.of("SERVER", "ADDRESS", "REGION", "STATUS", "LEADS"), rows));
+        faults.forEach((region, fault) -> output().warn("region " + region + " has no leader: " + fault));
+        return faults.isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
+    }
+}

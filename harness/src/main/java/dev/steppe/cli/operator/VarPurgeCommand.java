@@ -1,0 +1,29 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import picocli.CommandLine.Command;
+
+/** {@code steppe var purge} */
+@Command(name = "purge", description = "Removes a variable.")
+final class VarPurgeCommand extends VariableWrite {
+    VarPurgeCommand() {}
+
+    @Override
+    long usualIndex() {
+        return -1;
+    }
+
+    @Override
+    JsonNode send(AgentClient agent, String target) throws OperatingFault, InterruptedException {
+        return agent.delete(target);
+    }
+
+    @Override
+    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        JsonNode unused = write(agent);
+        print(root -> root.put("path", path()), text -> text.line("variable " + path() + " purged"));
+        return 0;
+    }
+}

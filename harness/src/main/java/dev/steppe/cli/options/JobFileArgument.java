@@ -1,0 +1,78 @@
+package dev.steppe.cli.options;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.console.ReadableFile;
+import dev.steppe.jobfile.JobFileReader;
+import dev.steppe.jobfile.JobFileReading;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Multiregion;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The job file that a command sends to an agent, and the values of its variables. */
+public final class JobFileArgument {
+    private static final String STANDARD_INPUT = "-";
+    private static final int INPUT_MAX_BYTES = 4 << 20;
+
+    @Parameters(
+            paramLabel = "FILE",
+            converter = Name.class,
+            description = "A job file in HCL or JSON; - for standard input.")
+    private String name = "";
+
+    @Mixin
+    private VariableOptions variables = new VariableOptions();
+
+    public JobFileArgument() {}
+
+    /** Accepts a readable file, and a dash. */
+    public static final class Name implements ITypeConverter<String> {
+        Name() {}
+
+        @Override
+        public String convert(String text) {
+            return text.equals(STANDARD_INPUT)
+                    ? text
+                    : new ReadableFile().convert(text).toString();
+        }
+    }
+
+    /**
+     * A valid job.
+     *
+     * @param body {@code {"Job": …}}, as an agent takes it
+     */
+    public record Submission(Job job, ObjectNode body) {
+        /** The regions that the job names, in their order. */
+        public List<String> regions() {
+            Multiregion multiregion = job.multiregion();
+            return multiregion == null ? List.of() : multiregion.regionNames();
+        }
+    }
+
+    /** Reads the file. The fault has a sentence for each problem, with its line and column. */
+    public Submission read() throws OperatingFault, IOException {
+        JobFileReading reading = name.equals(STANDARD_INPUT)
+                ? JobFileReader.read("standard input", System.in.readNBytes(INPUT_MAX_BYTES), variables.variables())
+                : JobFileReader.read(Path.of(name), variables.variables());
+        if (reading instanceof JobFileReading.Accepted accepted) {
+            return new Submission(accepted.job(), parsed(accepted.document()));
+        }
+        throw new OperatingFault(String.join(System.lineSeparator(), ((JobFileReading.Refused) reading).sentences()));
+    }
+
+    private static ObjectNode parsed(String document) {
+        try {
+            return (ObjectNode) new ObjectMapper().readTree(document);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a document that was written cannot be read", e);
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package dev.steppe.cli.tools;
+
+import dev.steppe.console.Range;
+import picocli.CommandLine.Option;
+
+/** {@code --planners}: how many planners plan concurrently. */
+final class PlannerOption {
+    @Option(names = "--planners", paramLabel = "N", description = "Planners that plan concurrently.")
+    @Range(to = 64)
+    private int count;
+
+    PlannerOption(int usualCount) {
+        count = usualCount;
+    }
+
+    int count() {
+        return count;
+    }
+}

@@ -1,0 +1,253 @@
+package dev.steppe.sim.region;
+
+import dev.steppe.check.InvariantViolated;
+import dev.steppe.command.Command;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.state.StateView;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the rules of rollouts ({@code engine/docs/jobs/rollouts.md#invariants}) over all regions after each entry.
+ * What concerns the entry alone is checked by {@link EntryChecker}, what holds once faults have ended by
+ * {@link RestPhase}.
+ *
+ * <p>No check of its own has the rule that no decision compares clocks of two regions: the clocks here are hours apart
+ * and run at different speeds, so that such a decision breaks other rules.
+ */
+final class RolloutChecker {
+    private final RegionWorld world;
+    private final EntryChecker entries;
+    private final TreeMap<String, RolloutHistory> rollouts = new TreeMap<>();
+
+    RolloutChecker(RegionWorld world) {
+        this.world = world;
+        entries = new EntryChecker(this);
+    }
+
+    Collection<RolloutHistory> rollouts() {
+        return rollouts.values();
+    }
+
+    /** The rollout of the highest version; null if there is none. */
+    @Nullable
+    RolloutHistory newest() {
+        return rollouts.values().stream()
+                .max(Comparator.comparingLong(one -> one.version))
+                .orElse(null);
+    }
+
+    /** The rollout of this version in this region; null if it belongs to none, as a rollback of the same number. */
+    @Nullable
+    RolloutHistory rolloutOf(SimRegion region, long version) {
+        for (RolloutHistory history : rollouts.values()) {
+            if (history.version == version && region.part(history.first.rolloutId()) != null) {
+                return history;
+            }
+        }
+        return null;
+    }
+
+    void check(SimRegion region, Command command, StateView before, StateView after) {
+        for (long id : after.journal().deployments()) {
+            Deployment then = before.deployment(id);
+            Deployment now = after.deployment(id);
+            if (now != null
+                    && then != null
+                    && now.status().isAwaitingOthers()
+                    && then.isHealthy()
+                    && !now.isHealthy()) {
+                world.met(RegionMark.HEALTH_LOST_WHILE_BLOCKED);
+            }
+            if (now != null && (then == null || then.status() != now.status())) {
+                world.tell(region.name(), line(now));
+                changed(region, command, then, now);
+            }
+        }
+        entries.check(region, command, before, after);
+    }
+
+    private static String line(Deployment now) {
+        RolloutMembership membership = now.membership();
+        return "version " + now.version().jobVersion() + (membership == null ? " (alone)" : "") + " is "
+                + now.status().text() + (now.description().isEmpty() ? "" : ": " + now.description());
+    }
+
+    private void changed(SimRegion region, Command command, @Nullable Deployment then, Deployment now) {
+        if (then != null) {
+            boolean isForward = !then.status().isTerminal()
+                    && (now.status().isAbsorbed()
+                            || now.status().compareTo(then.status()) > 0
+                            || now.status() == DeploymentStatus.PAUSED);
+            require(
+                    isForward,
+                    "S8",
+                    region,
+                    now,
+                    "its status was " + then.status().text());
+        }
+        RolloutMembership membership = now.membership();
+        if (membership == null) {
+            boolean isAlone =
+                    now.status() != DeploymentStatus.PENDING && !now.status().isAwaitingOthers();
+            require(isAlone, "S9", region, now, "it belongs to no rollout, and waits for other regions");
+            return;
+        }
+        long version = now.version().jobVersion();
+        RolloutHistory history =
+                rollouts.computeIfAbsent(membership.rolloutId(), id -> new RolloutHistory(membership, version));
+        require(history.agrees(membership, version), "S4", region, now, "other regions have another submission");
+        switch (now.status()) {
+            case PENDING, PAUSED -> {}
+            case UNBLOCKING -> history.promised.add(region.name());
+            case RUNNING -> started(region, history, now);
+            case BLOCKED -> history.complete.add(region.name());
+            case SUCCESSFUL -> successful(region, command, history, now);
+            case FAILED -> failed(region, history, now);
+            case CANCELLED -> cancelled(region, history, now);
+        }
+        parallel(region, history, now);
+    }
+
+    /** The first batch is started at once, so its own order is open. */
+    private void started(SimRegion region, RolloutHistory history, Deployment now) {
+        if (!history.started.add(region.name())) {
+            return; // An operator has resumed it.
+        }
+        List<String> list = history.first.regions();
+        int position = list.indexOf(region.name());
+        boolean isInFirstBatch = position < history.first.parallelLimit();
+        for (String earlier : list.subList(0, position)) {
+            boolean hadItsTurn = history.started.contains(earlier) || history.over.contains(earlier);
+            requireOwn(isInFirstBatch || hadItsTurn, "S2", region, now, "it starts before " + earlier);
+        }
+        long readyCount = history.complete.stream()
+                .filter(name -> !history.over.contains(name))
+                .count();
+        if (readyCount > 1) {
+            world.met(RegionMark.SEVERAL_STARTERS);
+        }
+    }
+
+    private void successful(SimRegion region, Command command, RolloutHistory history, Deployment now) {
+        boolean isUnblocked = command instanceof Command.MoveRollout move
+                && move.verb() == RolloutVerb.UNBLOCK
+                && move.reason() == StatusReason.OPERATOR;
+        if (isUnblocked) {
+            world.met(RegionMark.OPERATOR_UNBLOCKED);
+            history.isForced = true;
+        } else {
+            requireOwn(
+                    history.wasCompleteEverywhere(), "S3", region, now, "only " + history.complete + " were complete");
+        }
+        history.complete.add(region.name());
+        history.successful.add(region.name());
+        requireOwn(
+                !history.isStrict() || history.promised.containsAll(history.first.regions()),
+                "S3",
+                region,
+                now,
+                "in a strict rollout only " + history.promised + " were ready for that");
+        requireOwn(isAllOrNone(history), "S3", region, now, "in a strict rollout that failed in " + history.failed);
+        if (history.successful.containsAll(history.first.regions())) {
+            world.met(RegionMark.ROLLOUT_SUCCESSFUL);
+        }
+    }
+
+    private void failed(SimRegion region, RolloutHistory history, Deployment now) {
+        switch (now.reason()) {
+            case PEER -> {
+                world.met(RegionMark.REGION_FAILED_WITH_PEER);
+                requireOwn(
+                        history.isReachedByFailure(region.name()),
+                        "S11",
+                        region,
+                        now,
+                        "the policy " + history.first.onFailure() + " does not fail it with " + history.failed);
+            }
+            case UNHEALTHY -> world.met(RegionMark.REGION_UNHEALTHY);
+            case PROGRESS_DEADLINE -> world.met(RegionMark.REGION_OUT_OF_TIME);
+            case STALL -> {
+                world.met(RegionMark.REGION_STALLED);
+                history.isStalled = true;
+            }
+            case OPERATOR -> history.isForced = true;
+            default -> {}
+        }
+        history.failed.add(region.name());
+        history.over.add(region.name());
+        requireOwn(
+                isAllOrNone(history), "S3", region, now, "in a strict rollout that succeeded in " + history.successful);
+    }
+
+    private static boolean isAllOrNone(RolloutHistory history) {
+        return !history.isStrict() || history.failed.isEmpty() || history.successful.isEmpty();
+    }
+
+    private void cancelled(SimRegion region, RolloutHistory history, Deployment now) {
+        history.over.add(region.name());
+        switch (now.reason()) {
+            case STOPPED -> {
+                world.met(RegionMark.REGION_DETACHED);
+                history.detached.add(region.name());
+                history.isForced = true;
+            }
+            case ABORTED -> {
+                world.met(RegionMark.VERSION_WITHDRAWN);
+                require(history.started.isEmpty(), "S6", region, now, "it is withdrawn though it runs elsewhere");
+            }
+            case SUPERSEDED -> {
+                world.met(RegionMark.ROLLOUT_SUPERSEDED);
+                require(isOvertaken(history), "S6", region, now, "no region runs a newer version");
+            }
+            default -> {}
+        }
+    }
+
+    /** Whether a newer version became current in any region of the rollout, whatever became of it there. */
+    private boolean isOvertaken(RolloutHistory history) {
+        List<String> regions = history.first.regions();
+        boolean isCurrent = world.regions().stream().anyMatch(region -> {
+            JobVersion current = region.view().job(SimJobs.APP);
+            return current != null
+                    && current.version() > history.version
+                    && current.specVersion() == current.version()
+                    && regions.contains(region.name());
+        });
+        return isCurrent
+                || rollouts.values().stream()
+                        .anyMatch(newer -> newer.version > history.version
+                                && newer.started.stream().anyMatch(regions::contains));
+    }
+
+    private void parallel(SimRegion changed, RolloutHistory history, Deployment now) {
+        int runningCount = 0;
+        for (SimRegion region : world.regions()) {
+            Deployment part = region.part(history.first.rolloutId());
+            boolean isRunning = part != null
+                    && (part.status() == DeploymentStatus.RUNNING || part.status() == DeploymentStatus.PAUSED);
+            runningCount += isRunning ? 1 : 0;
+        }
+        int limit = history.first.parallelLimit();
+        requireOwn(runningCount <= limit, "S1", changed, now, runningCount + " regions are running, at most " + limit);
+    }
+
+    /** A rule that only the watcher of Steppe keeps. */
+    private void requireOwn(boolean holds, String rule, SimRegion region, Deployment now, String detail) {
+        require(holds || !world.plugin().isOwn(), rule, region, now, detail);
+    }
+
+    static void require(boolean holds, String rule, SimRegion region, Deployment now, String detail) {
+        if (!holds) {
+            throw new InvariantViolated(rule, "in " + region.name() + " " + line(now) + "; " + detail);
+        }
+    }
+}

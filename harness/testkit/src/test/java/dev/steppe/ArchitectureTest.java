@@ -1,0 +1,24 @@
+package dev.steppe;
+
+import dev.steppe.architecture.ArchitectureContract;
+import dev.steppe.architecture.PackageTable;
+
+final class ArchitectureTest extends ArchitectureContract {
+    @Override
+    protected PackageTable table() {
+        return PackageTable.under("dev.steppe").ofOtherModules("""
+            applier client client.driver client.link client.session codec command feasible fsm gateway
+            jobspec leader model.config model.job model.job.need model.job.policy model.node model.placement
+            model.retention model.rollout multiregion planner raft.api raft.api.machine raft.core raft.log
+            raft.message raft.node raft.node.flight raft.quorum raft.snapshot
+            raft.storage.memory rank region region.spi runtime server.planning state state.proposal
+            transport transport.memory
+            """).packages("""
+            check.scheduling | IO |
+            fault            | IO |
+            check            | IO | fault
+            sim              | IO | check fault
+            sim.region       | IO | check fault sim
+            """);
+    }
+}

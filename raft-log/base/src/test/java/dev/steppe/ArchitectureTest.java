@@ -1,0 +1,14 @@
+package dev.steppe;
+
+import dev.steppe.architecture.ArchitectureContract;
+import dev.steppe.architecture.PackageTable;
+
+final class ArchitectureTest extends ArchitectureContract {
+    @Override
+    protected PackageTable table() {
+        return PackageTable.under("dev.steppe").packages("""
+            base    | DETERMINISTIC |
+            pattern | DETERMINISTIC |
+            """);
+    }
+}
