@@ -110,6 +110,8 @@
     <!-- Some classes run after the others, in a JVM of their own. Tests chosen by -Dtest would run there again. -->
     <skipTests>false</skipTests>
     <steppe.test.apart.skip>${skipTests}</steppe.test.apart.skip>
+    <!-- When the jars that only tests and the sim command need are made. -->
+    <steppe.fixtures.phase>process-test-classes</steppe.fixtures.phase>
     <!-- JUnit tags. Surefire reads these two names itself, so -Dgroups=… and -DexcludedGroups=… work on the command line. -->
     <groups/>
     <excludedGroups>campaign,extended</excludedGroups>
@@ -933,6 +935,101 @@
         <!-- This version also warns where identity is meant, as in "is this the owner's thread". -->
         <steppe.errorprone.newer>-Xep:ReferenceEquality:OFF</steppe.errorprone.newer>
       </properties>
+    </profile>
+    <profile>
+      <!-- mvn -Pprogram package -pl harness -am: the jars alone. No test is compiled, and no check runs. -->
+      <id>program</id>
+      <properties>
+        <steppe.errorprone>-XDcompilePolicy=simple</steppe.errorprone>
+        <steppe.nullaway/>
+        <steppe.fixtures.phase>none</steppe.fixtures.phase>
+        <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <!-- Unbound, since even a skipped goal needs the jars with the tests of other modules. -->
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <phase>none</phase>
+                </execution>
+                <execution>
+                  <id>scheduling-cases</id>
+                  <phase>none</phase>
+                </execution>
+                <execution>
+                  <id>fuzz-corpus</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-jar-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>tests</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-checkstyle-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>style-of-main</id>
+                  <phase>none</phase>
+                </execution>
+                <execution>
+                  <id>style-of-tests</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- mvn -Pcompiled,campaigns test: uses the classes of an earlier build as they are. -->
+      <id>compiled</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <steppe.fixtures.phase>none</steppe.fixtures.phase>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <id>chosen-tests</id>

@@ -144,7 +144,7 @@
         <executions>
           <execution>
             <id>jackson-of-the-nomad-sdk</id>
-            <phase>generate-test-resources</phase>
+            <phase>${steppe.fixtures.phase}</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -194,7 +194,7 @@
           <execution>
             <!-- The sim command looks for the mutants beside the runnable jar. -->
             <id>mutants-jar</id>
-            <phase>process-test-classes</phase>
+            <phase>${steppe.fixtures.phase}</phase>
             <goals>
               <goal>copy-resources</goal>
             </goals>

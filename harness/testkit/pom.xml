@@ -61,7 +61,7 @@
           <execution>
             <!-- Classes with one known mistake each, for the sim command. -->
             <id>mutants-jar</id>
-            <phase>process-test-classes</phase>
+            <phase>${steppe.fixtures.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>
