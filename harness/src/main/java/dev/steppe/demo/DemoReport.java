@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a demo; its members are those of the JSON document, in the same order (see
- * {@code engine/docs/reference/commands.md}, demo).
+ * {@code engine/docs/measure/demo.md}).
  *
  * @param durability {@code forced} or {@code unforced}
  */

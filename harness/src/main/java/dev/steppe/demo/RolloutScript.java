@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A rollout as a text: the regions, what happens, and what they come to; see {@code engine/docs/reference/commands.md},
- * Scripts.
+ * A rollout as a text: the regions, what happens, and what they come to; see
+ * {@code engine/docs/measure/demo.md#scripts}.
  *
  * @param file where it was read, for messages
  * @param regions names in list order

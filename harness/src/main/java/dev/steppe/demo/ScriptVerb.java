@@ -2,7 +2,7 @@ package dev.steppe.demo;
 
 import java.util.Locale;
 
-/** What a step of a script does; see {@code engine/docs/reference/commands.md}, Scripts. */
+/** What a step of a script does; see {@code engine/docs/measure/demo.md#scripts}. */
 enum ScriptVerb {
     SUBMIT("RELEASE [at=REGION] [SETTING=VALUE…]", 1, 1),
     RACE("RELEASE REGION RELEASE REGION", 4, 4),

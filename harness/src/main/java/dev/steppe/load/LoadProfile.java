@@ -2,7 +2,7 @@ package dev.steppe.load;
 
 import java.util.Locale;
 
-/** The named load profiles; see {@code engine/docs/reference/commands.md}, load. */
+/** The named load profiles; see {@code engine/docs/measure/load.md}. */
 public enum LoadProfile {
     /** A million allocations on 5,000 nodes, as fast as they are accepted. */
     C1M(5_000, 1_000, 1_000),

@@ -11,8 +11,7 @@ import dev.steppe.place.world.World;
 import java.util.List;
 
 /**
- * Failed groups and deployments in the JSON format of {@code steppe place}; see
- * {@code engine/docs/reference/commands.md}, place.
+ * Failed groups and deployments in the JSON format of {@code steppe place}; see {@code engine/docs/measure/place.md}.
  */
 final class FailureDocument {
     private final World world;

@@ -25,7 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The answer as a JSON document; see {@code engine/docs/reference/commands.md}, place. Empty members are included. */
+/** The answer as a JSON document; see {@code engine/docs/measure/place.md}. Empty members are included. */
 public final class PlaceDocument {
     private static final ObjectMapper MAPPER = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
     private static final double MILLIONTHS = 1_000_000.0;

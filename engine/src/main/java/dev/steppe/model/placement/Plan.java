@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that a planner proposes for one evaluation, and the versions of everything that it read. Takes effect
- * only after apply has verified it at the plan's own log index ({@code engine/docs/reference/evaluations.md#plan-verification}).
+ * only after apply has verified it at the plan's own log index
+ * ({@code engine/docs/reference/evaluations.md#plan-verification}).
  *
  * @param evalId the planned evaluation; must be pending and belong to this job
  * @param basis the state of the job that the planner read
@@ -304,7 +305,7 @@ public record Plan(
     /** An evaluation of the job to create for {@code waitUntilMs} (log time). */
     public record FollowUp(Evaluation.Trigger trigger, long waitUntilMs) {}
 
-    /** Why an allocation is stopped ({@code engine/docs/reference/commands.md#stops}). */
+    /** Why an allocation is stopped ({@code engine/docs/measure/place.md#stops}). */
     public enum StopReason {
         NOT_NEEDED("not needed"),
         LOST("its node is down"),

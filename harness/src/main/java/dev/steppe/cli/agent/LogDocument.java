@@ -7,7 +7,7 @@ import dev.steppe.raft.log.FilePosition;
 import dev.steppe.raft.log.LogInspection;
 import java.util.Locale;
 
-/** The inspection of a data directory as a JSON document; see {@code engine/docs/reference/commands.md}, log. */
+/** The inspection of a data directory as a JSON document; see {@code engine/docs/reference/commands.md#log}. */
 final class LogDocument {
     private LogDocument() {}
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.demo.DemoReport;
 
-/** The demo's report as a JSON document; see {@code engine/docs/reference/commands.md}, demo. */
+/** The demo's report as a JSON document; see {@code engine/docs/measure/demo.md}. */
 final class DemoDocument {
     private final DemoReport report;
 

@@ -10,7 +10,7 @@ import dev.steppe.load.Operations;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
-/** The report of a load run as a JSON document; see {@code engine/docs/reference/commands.md}, load. */
+/** The report of a load run as a JSON document; see {@code engine/docs/measure/load.md}. */
 final class LoadDocument {
     private final LoadReport report;
 

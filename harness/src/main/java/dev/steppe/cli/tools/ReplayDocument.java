@@ -8,7 +8,7 @@ import dev.steppe.replay.VmReplayReport;
 import java.util.List;
 import java.util.Locale;
 
-/** The report of a replay, as a JSON document (see {@code engine/docs/reference/commands.md}, replay) or as text. */
+/** The report of a replay, as a JSON document (see {@code engine/docs/measure/replay.md}) or as text. */
 final class ReplayDocument {
     /** Where the {@code fgd} policy gets its expected mix of requests from. */
     private static final String MIX = "learned from the jobs that the region has seen, in blocks";

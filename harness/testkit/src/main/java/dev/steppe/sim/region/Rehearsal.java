@@ -70,7 +70,7 @@ public final class Rehearsal {
      * Something that happened.
      *
      * @param atMs simulated time since the submission
-     * @param event a transition ({@code engine/docs/reference/commands.md}, rehearse), or a fault in lower case
+     * @param event a transition ({@code engine/docs/measure/demo.md#rehearse}), or a fault in lower case
      */
     public record Event(long atMs, String region, String event, String detail) {}
 
