@@ -1,13 +1,13 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  The replicated vocabulary. A template id is never given a second meaning, and a code of an enumeration neither (see
-  WireEnum). Format 0: no compatibility is promised yet.
+  The commands in the log. Every release must read the entries of all earlier releases, so a template id or a code of
+  an enumeration (see EnumCodec) never changes its meaning. New commands are added to CommandFormats, not here.
 
   Every value has exactly one encoding, so equal specs have equal bytes:
   - flags have no unknown bits;
   - "texts" is a sequence of (uint32 length, UTF-8 bytes);
-  - "values" are members one after the other, as the package `codec` writes them: jobs, nodes and whatever is rare;
-  - an absent value is zero, and values that are all as usual are empty.
+  - "values" are fields in sequence, as the package `codec` writes them: jobs, nodes and rare commands;
+  - an absent value is zero, and values that all have their defaults are empty.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="dev.steppe.command.sbe"
@@ -17,13 +17,13 @@
                    description="Steppe commands"
                    byteOrder="littleEndian">
   <types>
-    <composite name="messageHeader" description="Stands before every message.">
+    <composite name="messageHeader" description="Precedes every message.">
       <type name="blockLength" primitiveType="uint16"/>
       <type name="templateId" primitiveType="uint16"/>
       <type name="schemaId" primitiveType="uint16"/>
       <type name="version" primitiveType="uint16"/>
     </composite>
-    <composite name="groupSizeEncoding" description="Stands before the rows of a group.">
+    <composite name="groupSizeEncoding" description="Precedes the rows of a group.">
       <type name="blockLength" primitiveType="uint8"/>
       <type name="numInGroup" primitiveType="uint16"/>
     </composite>
@@ -71,7 +71,7 @@
     <data name="job" id="3" type="bytes" description="values"/>
   </sbe:message>
 
-  <sbe:message name="SubmitJobs" id="25" description="Several of them. SubmissionsCodec writes the rest."/>
+  <sbe:message name="SubmitJobs" id="25" description="Several submissions. SubmissionsCodec writes the rest."/>
 
   <sbe:message name="StopJob" id="13">
     <data name="jobNamespace" id="1" type="text"/>
@@ -89,7 +89,7 @@
   </sbe:message>
 
   <sbe:message name="CommitPlans" id="15"
-               description="Names stand once, in the order of their first use; rows hold their places in that list.">
+               description="Names appear once, in the order of their first use; rows hold their places in that list.">
     <field name="term" id="1" type="int64"/>
     <group name="words" id="2" dimensionType="groupSizeEncoding">
       <data name="word" id="1" type="word"/>
@@ -136,7 +136,7 @@
         <field name="groupWord" id="2" type="uint16"/>
       </group>
     </group>
-    <data name="extras" id="4" type="bytes" description="values: what few plans say, one for each plan"/>
+    <data name="extras" id="4" type="bytes" description="values: rarely used fields, for each plan"/>
   </sbe:message>
 
   <sbe:message name="CompactPlans" id="24"
@@ -220,7 +220,7 @@
     <data name="nodeIds" id="10" type="bytes" description="texts"/>
   </sbe:message>
 
-  <sbe:message name="RareCommand" id="22" description="Whatever an operator says now and then.">
+  <sbe:message name="RareCommand" id="22" description="Any command without a template of its own.">
     <data name="command" id="1" type="bytes" description="values: code of the kind, members"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- Messages between the servers of a group. A template id keeps its meaning for ever. Names are not part of the bytes. -->
+<!-- Messages between the servers of a group. A template id never changes its meaning. Names are not encoded. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="dev.steppe.raft.message.sbe"
                    id="1"
