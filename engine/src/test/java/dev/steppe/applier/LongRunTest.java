@@ -45,10 +45,10 @@ import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Random events in one region over some hundred steps: jobs are submitted, changed and stopped, nodes fail and return,
- * releases are faulty, leaders change, planners are late. Checked after every entry: capacity (K1), one active
- * deployment with correct counters (K9), max_parallel (K10). Checked once nothing changes any more: every job has what
- * it should, or is halted, or gives a correct reason (K4, K5, K13); and the log, written and read again, yields the
- * same state (H2).
+ * releases are faulty, leaders change, planners are late. Checked after every entry: capacity (PL1), one active
+ * deployment with correct counters (PL9), max_parallel (PL10). Checked once nothing changes any more: every job has
+ * what it should, or is halted, or gives a correct reason (PL4, PL5, PL13); and the log, written and read again, yields
+ * the same state (H2).
  */
 final class LongRunTest {
     private static final int JOBS = 5;
@@ -245,7 +245,7 @@ final class LongRunTest {
         checkMaxParallel(before, after);
     }
 
-    /** K10: the allocations that one entry stops for an update, plus the unhealthy ones, are within the limit. */
+    /** PL10: the allocations that one entry stops for an update, plus the unhealthy ones, are within the limit. */
     private static void checkMaxParallel(StateView before, StateView after) {
         TreeMap<JobKey, TreeMap<String, Integer>> replaced = new TreeMap<>();
         for (AllocationId id : after.journal().allocations()) {

@@ -142,7 +142,7 @@ final class PlacementInterleavingTest {
                 && region.broker().nextDeadlineMs() == Long.MAX_VALUE;
     }
 
-    /** K4: all allocations run, or a blocked evaluation gives the reason, or an update waits for health. */
+    /** PL4: all allocations run, or a blocked evaluation gives the reason, or an update waits for health. */
     private static void checkAnswered(StateView view, JobKey key) {
         JobVersion job = view.job(key);
         if (job == null) {

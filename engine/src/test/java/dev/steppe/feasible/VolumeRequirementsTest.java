@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** F15, F16, F17 and S33 are cases of {@code engine/docs/internals/invariants.md#test-cases}. */
+/** F15, F16, F17 and V33 are cases of {@code engine/docs/internals/invariants.md#test-cases}. */
 final class VolumeRequirementsTest {
     private static final String NO_HOST_VOLUME = "missing compatible host volumes";
     private static final AllocationId GONE = AllocationId.of(9, 9, 0);

@@ -321,7 +321,7 @@ final class PlanningTermTest {
         applier.doWork();
     }
 
-    /** Case S39. */
+    /** Case V39. */
     @Test
     void continuesAfterItsPlannerThrew() {
         isMoody = true;

@@ -44,7 +44,7 @@ final class RolloutEvaluatorTest {
         answered("r2", VerbOutcome.ALREADY);
         assertInstanceOf(RolloutIntent.Look.class, only());
         looked("BBRPP");
-        assertEquals("r3", move(RolloutVerb.RUN).region(), "C4: the slot that is left is filled at once");
+        assertEquals("r3", move(RolloutVerb.RUN).region(), "RM4: the slot that is left is filled at once");
         answered("r3", VerbOutcome.APPLIED);
         looked("BBRRP");
         assertEquals(List.of(), said);

@@ -59,7 +59,7 @@ final class RolloutRulesTest {
         assertInstanceOf(RolloutStep.Prepare.class, step("[B] B B B", 1, OnFailure.DEFAULT));
         assertInstanceOf(RolloutStep.Prepare.class, step("B B B [B]", 0, OnFailure.DEFAULT));
         assertInstanceOf(RolloutStep.Prepare.class, step("S [B] U B", 0, OnFailure.DEFAULT));
-        assertEquals(rest(), step("B R B [B]", 0, OnFailure.DEFAULT), "C3: the last one finished first");
+        assertEquals(rest(), step("B R B [B]", 0, OnFailure.DEFAULT), "RM3: the last one finished first");
         assertEquals(rest(), step("B ? B [B]", 0, OnFailure.DEFAULT));
     }
 

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Plans of random regions must be accepted by applier and apply, survive encoding, and keep the invariants K1 to K3: no
- * capacity, port, core or device is given twice.
+ * Plans of random regions must be accepted by applier and apply, survive encoding, and keep the invariants PL1 to PL3:
+ * no capacity, port, core or device is given twice.
  */
 final class CommittedPlansTest {
     private static final int ATTEMPTS_MAX = 60;

@@ -84,7 +84,7 @@ final class EvaluationRunTest {
         }
     }
 
-    /** Case S06. */
+    /** Case V06. */
     @Test
     void givesUpAfterFiveAttemptsWithoutProgress() {
         world.nodes(EngineWorld.node("n1", 20_000));

@@ -36,8 +36,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * S01 and the like are cases; see {@code engine/docs/internals/invariants.md}, Test cases. Allocations request 500 MHz, 256 MiB
- * and 150 MiB of disk.
+ * V01 and the like are cases; see {@code engine/docs/internals/invariants.md}, Test cases. Allocations request 500 MHz,
+ * 256 MiB and 150 MiB of disk.
  */
 final class PlannerTest {
     private static final Update MP1 = rolling(1);
@@ -45,7 +45,7 @@ final class PlannerTest {
     private final EngineWorld world = new EngineWorld();
     private final Planner planner = new Planner(PlannerConfig.DEFAULT);
 
-    /** Case S01. */
+    /** Case V01. */
     @Test
     void placesANewJob() {
         world.nodes(EngineWorld.node("n1", 2_000), EngineWorld.node("n2", 4_000));
@@ -64,7 +64,7 @@ final class PlannerTest {
         assertEquals(10, world.live(web(10, "a").key()).size());
     }
 
-    /** Case S02. */
+    /** Case V02. */
     @Test
     void reportsThatThereAreNoNodes() {
         PlanAttempt attempt = planner.attempt(world.submit(web(10, "a")), world.view());
@@ -77,7 +77,7 @@ final class PlannerTest {
         assertEquals(1, plan.deployment().create().size(), "the deployment is there before the first allocation");
     }
 
-    /** Case S04. */
+    /** Case V04. */
     @Test
     void placesWhatFitsAndCountsTheFirstReasonOfEveryNode() {
         world.nodes(
@@ -98,7 +98,7 @@ final class PlannerTest {
         assertEquals(new TreeMap<>(Map.of("cpu", 2, "memory", 1, "disk", 1)), failure.exhaustedBy());
     }
 
-    /** Case S05. */
+    /** Case V05. */
     @Test
     void placesOneGroupThoughAnotherFindsNoNode() {
         world.nodes(EngineWorld.node("n1", 4_000));
@@ -124,7 +124,7 @@ final class PlannerTest {
                 attempt.failures().get(0).reasons().keySet().toString());
     }
 
-    /** Case S12. */
+    /** Case V12. */
     @Test
     void replacesAllocationsOnAFullNode() {
         world.nodes(EngineWorld.node("n1", 500));
@@ -153,7 +153,7 @@ final class PlannerTest {
         assertEquals(1, world.live(nowhere.key()).size(), "an allocation runs until its replacement is placed");
     }
 
-    /** Case S13. */
+    /** Case V13. */
     @Test
     void keepsTheOldAllocationIfItsReplacementFindsNoNode() {
         world.nodes(EngineWorld.node("n1", 500));
@@ -248,7 +248,7 @@ final class PlannerTest {
         assertEquals("", world.commit(second).refusal());
     }
 
-    /** Case S17. */
+    /** Case V17. */
     @Test
     void stopsAllOfAStoppedJob() {
         world.nodes(EngineWorld.node("n1", 20_000));
@@ -262,7 +262,7 @@ final class PlannerTest {
         assertNull(planner.attempt(world.ask(job.key()), world.view()).plan());
     }
 
-    /** Case S19. */
+    /** Case V19. */
     @Test
     void plansNothingIfNothingChanged() {
         world.nodes(EngineWorld.node("n1", 20_000));
@@ -285,7 +285,7 @@ final class PlannerTest {
     }
 
     /**
-     * Case R64: lost allocations are replaced with the stable version only after a version was given up in a rollout.
+     * Case G64: lost allocations are replaced with the stable version only after a version was given up in a rollout.
      */
     @Test
     void replacesLostAllocationsOfAFailedVersion() {

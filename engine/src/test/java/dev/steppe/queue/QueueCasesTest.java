@@ -20,13 +20,13 @@ final class QueueCasesTest {
     Stream<DynamicTest> cases() {
         return Stream.of(
                 of(
-                        "X02 a node wakes the jobs that admit its class",
+                        "Q02 a node wakes the jobs that admit its class",
                         new WakeUpTest()::wakesNobodyForAClassThatIsRuledOut),
-                of("X03 a job that blocks on a view older than the freed capacity is woken", QueueCasesTest::blockLate),
-                of("X04 a job that waits for its quota is woken by that quota alone", QueueCasesTest::waitForQuota),
-                of("X08 a system job that lacks one node waits for that node", QueueCasesTest::waitForNode),
+                of("Q03 a job that blocks on a view older than the freed capacity is woken", QueueCasesTest::blockLate),
+                of("Q04 a job that waits for its quota is woken by that quota alone", QueueCasesTest::waitForQuota),
+                of("Q08 a system job that lacks one node waits for that node", QueueCasesTest::waitForNode),
                 of(
-                        "X09 a new volume wakes the jobs that miss it",
+                        "Q09 a new volume wakes the jobs that miss it",
                         new WakeUpTest()::wakesABlockedJobWhenItsVolumeIsRegistered));
     }
 

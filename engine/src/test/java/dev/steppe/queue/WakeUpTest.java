@@ -81,7 +81,7 @@ final class WakeUpTest {
         assertEquals(1, world.live(job.key().id()).size());
     }
 
-    /** Case X09. */
+    /** Case Q09. */
     @Test
     void wakesABlockedJobWhenItsVolumeIsRegistered() {
         Node plain = EngineWorld.node("n1", 4_000);

@@ -37,7 +37,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Test cases K and S about ports, cores, devices and shortages; see {@code engine/docs/internals/invariants.md}, Test cases. */
+/**
+ * Test cases K and V about ports, cores, devices and shortages; see {@code engine/docs/internals/invariants.md}, Test
+ * cases.
+ */
 final class AssignmentCasesTest {
     private static final Resources BIG = new Resources(100_000, 100_000, 100_000);
     private static final SchedulerConfig OVERSUBSCRIBED = new SchedulerConfig(
@@ -204,7 +207,7 @@ final class AssignmentCasesTest {
         assertEquals("empty", chosen(world, request).node().node().id());
     }
 
-    @ParameterizedTest(name = "S31 oversubscription {0}, most {1} -> {2}")
+    @ParameterizedTest(name = "V31 oversubscription {0}, most {1} -> {2}")
     @CsvSource({"false, 500, 0", "true, 500, 510", "true, -1, -1", "true, 0, 0", "false, -1, 0"})
     void s31RecordsMemoryMaxWhereItIsAllowed(boolean isAllowed, int mostMb, int expected) {
         RankWorld world = new RankWorld().node("a", 1_000).config(isAllowed ? OVERSUBSCRIBED : SchedulerConfig.DEFAULT);
@@ -214,7 +217,7 @@ final class AssignmentCasesTest {
         assertEquals(110, placementChoice.resources().memoryMb(), "the maximum is not part of the request");
     }
 
-    @ParameterizedTest(name = "S32 sidecar {0}")
+    @ParameterizedTest(name = "V32 sidecar {0}")
     @CsvSource({"false, 1000, true", "false, 999, false", "true, 1600, true", "true, 1599, false"})
     void s32CountsTheMostThatPhasesTake(boolean isSidecar, int capacity, boolean fits) {
         RankWorld world = new RankWorld().node("a", new Resources(capacity, 1_000, 0), Equipment.PLAIN);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Test cases K and S about scores, in millionths; see {@code engine/docs/internals/invariants.md}, Test cases. */
+/** Test cases K and V about scores, in millionths; see {@code engine/docs/internals/invariants.md}, Test cases. */
 final class ScoreCasesTest {
     private static final SchedulerConfig SPREADING =
             new SchedulerConfig(Algorithm.SPREAD, SchedulerConfig.DEFAULT.preemption(), false, false, false);

@@ -25,7 +25,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Case R103, on random job histories: new versions, canaries, nodes that go down, disconnect or drain, failures,
+ * Case G103, on random job histories: new versions, canaries, nodes that go down, disconnect or drain, failures,
  * completions, health reports, failed deployments, and placements without a node.
  */
 final class ReconcilerPropertyTest {

@@ -47,7 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Jobs of every type in a whole engine: command, log, leader, planner, applier, apply. The test drives the clock, so
- * that waiting takes no time. IDs in comments are those of the test cases in {@code engine/docs/internals/invariants.md}.
+ * that waiting takes no time. IDs in comments are those of the test cases in
+ * {@code engine/docs/internals/invariants.md}.
  */
 final class LiveSchedulingTest {
     private static final JobKey KEY = JobKey.of("app");
@@ -170,7 +171,7 @@ final class LiveSchedulingTest {
         assertTrue(engine.view().job(KEY).isEmpty());
     }
 
-    /** Invariants K1 to K3 for ports; case S30. */
+    /** Invariants PL1 to PL3 for ports; case V30. */
     @Test
     void givesAStaticPortOnceANode() {
         NetworkAsk network = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 8_080, 0, "", false)));
@@ -186,7 +187,7 @@ final class LiveSchedulingTest {
         await(() -> nodes().size() == 3);
     }
 
-    /** Case S29, and what happens to the evicted allocation. */
+    /** Case V29, and what happens to the evicted allocation. */
     @Test
     void letsAnImportantJobPreemptAnother() {
         submit(job(16, JobType.SERVICE));
@@ -202,7 +203,7 @@ final class LiveSchedulingTest {
         await(() -> settled().running().size() == 16);
     }
 
-    /** Case S22. */
+    /** Case V22. */
     @Test
     void replacesAFailedAllocationAfterItsDelay() {
         Job plain = job(1, JobType.SERVICE);

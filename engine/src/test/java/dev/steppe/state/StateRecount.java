@@ -115,9 +115,9 @@ public final class StateRecount {
         assertEquals(node.node().capacity().diskMb() - used[2], state.freeDiskMb(ordinal));
         assertEquals(used[3], state.liveAllocationsOn(ordinal).size());
         if (!shrunken.contains(node.node().id())) {
-            assertTrue(state.freeCpuMhz(ordinal) >= 0, "K1 cpu of " + node);
-            assertTrue(state.freeMemoryMb(ordinal) >= 0, "K1 memory of " + node);
-            assertTrue(state.freeDiskMb(ordinal) >= 0, "K1 disk of " + node);
+            assertTrue(state.freeCpuMhz(ordinal) >= 0, "PL1 cpu of " + node);
+            assertTrue(state.freeMemoryMb(ordinal) >= 0, "PL1 memory of " + node);
+            assertTrue(state.freeDiskMb(ordinal) >= 0, "PL1 disk of " + node);
         }
     }
 

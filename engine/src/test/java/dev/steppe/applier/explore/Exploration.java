@@ -96,7 +96,7 @@ final class Exploration {
     private double follow(World world) {
         Double known = wayCounts.putIfAbsent(world, OPEN);
         if (known != null) {
-            PlacementRules.check(known != OPEN, "K5 it goes round for ever", world);
+            PlacementRules.check(known != OPEN, "PL5 it goes round for ever", world);
             return known;
         }
         double wayCount = follow(world, work(world));

@@ -17,9 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The invariants of placement (see {@code engine/docs/internals/invariants.md}), checked on committed state and recomputed from
- * its rows: K1 to K7, K9, K11 to K13 and L1. K8 does not apply, as jobs have one group and no constraints; L2 and the
- * leases of K6 are checked in {@link Steps}.
+ * The invariants of placement (see {@code engine/docs/internals/invariants.md}), checked on committed state and
+ * recomputed from its rows: PL1 to PL7, PL9, PL11 to PL13 and LD1. PL8 does not apply, as jobs have one group and no
+ * constraints; LD2 and the leases of PL6 are checked in {@link Steps}.
  */
 final class PlacementRules {
     private PlacementRules() {}
@@ -38,10 +38,10 @@ final class PlacementRules {
         after.forEachJob(job -> checkJob(before, after, job));
         boolean isOld = (command instanceof Command.CommitPlans plans && plans.term() != term)
                 || (command instanceof Command.ConcludeEvaluations ends && ends.term() != term);
-        check(!isOld || before.stateHash() == after.stateHash(), "L1 an old term did something", command);
+        check(!isOld || before.stateHash() == after.stateHash(), "LD1 an old term did something", command);
     }
 
-    /** K1 to K3. */
+    /** PL1 to PL3. */
     private static void checkNode(StateView view, int ordinal) {
         NodeRow node = view.nodeAt(ordinal);
         Resources used = Resources.NONE;
@@ -49,13 +49,13 @@ final class PlacementRules {
         for (Allocation one : view.liveAllocationsOn(ordinal)) {
             used = used.plus(one.resources());
             for (Held.Port port : one.held().ports()) {
-                check(given.add("port " + port.number()), "K2 a port is given twice", port);
+                check(given.add("port " + port.number()), "PL2 a port is given twice", port);
             }
             for (int core : one.held().cores()) {
-                check(given.add(core), "K3 a core is given twice", core);
+                check(given.add(core), "PL3 a core is given twice", core);
             }
         }
-        check(!exceeds(used, node.node().capacity()), "K1 a node is overdrawn", used);
+        check(!exceeds(used, node.node().capacity()), "PL1 a node is overdrawn", used);
     }
 
     private static boolean exceeds(Resources ask, Resources free) {
@@ -64,7 +64,7 @@ final class PlacementRules {
 
     private static void checkJob(StateView before, StateView after, JobVersion job) {
         JobVersion old = before.job(job.key());
-        check(old == null || job.version() >= old.version(), "K6 a job went back", job);
+        check(old == null || job.version() >= old.version(), "PL6 a job went back", job);
         List<Allocation> live = live(after, job);
         Set<Object> names = new HashSet<>();
         Set<AllocationId> followed = new HashSet<>();
@@ -73,25 +73,25 @@ final class PlacementRules {
                 checkNew(before, job, one);
             }
             AllocationId previous = one.previous();
-            check(previous == null || followed.add(previous), "K12 an allocation has two successors", one);
-            check(one.status().desired() != Allocation.DesiredStatus.EVICT, "K11 equals were pushed out", one);
+            check(previous == null || followed.add(previous), "PL12 an allocation has two successors", one);
+            check(one.status().desired() != Allocation.DesiredStatus.EVICT, "PL11 equals were pushed out", one);
         }
         for (Allocation one : live) {
-            check(names.add(one.slot()), "K12 an allocation runs twice", one);
+            check(names.add(one.slot()), "PL12 an allocation runs twice", one);
         }
-        check(live.size() <= job.spec().totalCount() || isAsked(after, job), "K5 more runs than is wanted", job);
-        check(isSatisfied(after, job) || isAsked(after, job), "K4 something is missing, and nobody asks", job);
+        check(live.size() <= job.spec().totalCount() || isAsked(after, job), "PL5 more runs than is wanted", job);
+        check(isSatisfied(after, job) || isAsked(after, job), "PL4 something is missing, and nobody asks", job);
         List<Deployment> active = new ArrayList<>(after.deploymentsOfJob(job.key()));
         active.removeIf(one -> one.status().isTerminal());
-        check(active.size() <= 1, "K9 two deployments of one job", active);
+        check(active.size() <= 1, "PL9 two deployments of one job", active);
     }
 
     private static void checkNew(StateView before, JobVersion job, Allocation one) {
-        check(isReady(before, one.nodeId()), "K7 placed on a node that takes nothing", one);
-        check(one.origin().jobVersion() == job.version(), "K6 placed for a version that is not wanted", one);
+        check(isReady(before, one.nodeId()), "PL7 placed on a node that takes nothing", one);
+        check(one.origin().jobVersion() == job.version(), "PL6 placed for a version that is not wanted", one);
     }
 
-    /** K5 and K13, when no step is left: an allocation that does not run does not fit. */
+    /** PL5 and PL13, when no step is left: an allocation that does not run does not fit. */
     static void checkRest(StateView view) {
         view.forEachJob(job -> {
             if (isSatisfied(view, job)) {
@@ -99,7 +99,7 @@ final class PlacementRules {
             }
             boolean isBlocked = view.evaluationsOfJob(job.key()).stream()
                     .anyMatch(one -> one.status() == Evaluation.Status.BLOCKED);
-            check(isBlocked, "K4 something is missing, and no blocked evaluation says so", job);
+            check(isBlocked, "PL4 something is missing, and no blocked evaluation says so", job);
             Resources ask = job.spec().groups().get(0).resources();
             for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
                 NodeRow node = view.nodeAt(ordinal);
@@ -107,7 +107,7 @@ final class PlacementRules {
                 for (Allocation one : view.liveAllocationsOn(ordinal)) {
                     used = used.plus(one.resources());
                 }
-                check(!node.isReady() || exceeds(used, node.node().capacity()), "K13 there is capacity for", job);
+                check(!node.isReady() || exceeds(used, node.node().capacity()), "PL13 there is capacity for", job);
             }
         });
     }

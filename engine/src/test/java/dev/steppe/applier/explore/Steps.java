@@ -67,7 +67,7 @@ final class Steps {
         Evaluation evaluation = evaluation(number);
         for (int other : draft.leases) {
             boolean isOther = !evaluation(other).job().equals(evaluation.job());
-            PlacementRules.check(isOther, "K6 two planners have evaluations of one job", evaluation);
+            PlacementRules.check(isOther, "PL6 two planners have evaluations of one job", evaluation);
         }
         note(Mark.BLOCKED_WOKEN, evaluation.status() == Evaluation.Status.BLOCKED);
         note(Mark.ASKED_AGAIN, draft.slots.stream().anyMatch(slot -> isOf(slot, evaluation)));
@@ -142,7 +142,7 @@ final class Steps {
         boolean isValid =
                 brokers(draft, new BrokerKind.Input.Conclude(slot.lease())).isValid();
         boolean isOwn = draft.leases.contains(slot.lease());
-        PlacementRules.check(isValid == isOwn, "K6 a lease counts, or does not: " + isValid, evaluation);
+        PlacementRules.check(isValid == isOwn, "PL6 a lease counts, or does not: " + isValid, evaluation);
         note(Mark.LATE_CONCLUSION_REFUSED, !isValid);
         if (isValid) {
             Conclusion one =
@@ -160,7 +160,7 @@ final class Steps {
         List<Integer> others = List.copyOf(draft.leases);
         boolean isValid =
                 brokers(draft, new BrokerKind.Input.RunOut(lease, others)).isValid();
-        PlacementRules.check(isValid, "K6 a lease was lost that had not run out", others);
+        PlacementRules.check(isValid, "PL6 a lease was lost that had not run out", others);
         return true;
     }
 
@@ -197,7 +197,7 @@ final class Steps {
         PlacementRules.check(
                 output.answers().size() == waiting
                         && output.answers().stream().allMatch(one -> one.answer() instanceof PlanAnswer.Unknown),
-                "L2 not every plan of the old term is unknown: " + waiting,
+                "LD2 not every plan of the old term is unknown: " + waiting,
                 output);
         draft.slots.replaceAll(unused -> Slot.IDLE);
         draft.leases.clear();
@@ -211,7 +211,7 @@ final class Steps {
         }
         while (!draft.unheard.isEmpty()) {
             ApplierKind.Output late = appliers(draft, input(draft, draft.unheard.remove(0)));
-            PlacementRules.check(late.answers().isEmpty(), "L1 an answer of the old term", late);
+            PlacementRules.check(late.answers().isEmpty(), "LD1 an answer of the old term", late);
         }
         return true;
     }
@@ -223,7 +223,7 @@ final class Steps {
             while (place < draft.slots.size() && !waitsFor(draft.slots.get(place), one.ticket())) {
                 place++;
             }
-            PlacementRules.check(place < draft.slots.size(), "L2 an answer that nobody waits for", one);
+            PlacementRules.check(place < draft.slots.size(), "LD2 an answer that nobody waits for", one);
             Slot slot = draft.slots.get(place);
             boolean isLate = !draft.leases.contains(slot.lease());
             RunKind.Input.Answered answered = answered(one.answer());
@@ -235,7 +235,7 @@ final class Steps {
             PlacementRules.check(
                     isRefused
                             || answered.index() <= messages.views.get(draft.log).index(),
-                    "L2 a plan was acknowledged before it was committed",
+                    "LD2 a plan was acknowledged before it was committed",
                     one);
             apply(draft, place, slot, answered);
         }

@@ -36,7 +36,8 @@ public final class MutantLoader extends ClassLoader implements AutoCloseable {
     }
 
     /**
-     * Opens the mutant {@code mutantId} of {@code jarPath}.
+     * Opens the mutant {@code mutantId} of {@code jarPath}. The mutants of rollouts, {@code RM1} and so on, are also
+     * found by their released IDs, {@code C1} and so on.
      *
      * @throws NoSuchMutant with a sentence, if the jar or the mutant does not exist
      */
@@ -55,12 +56,13 @@ public final class MutantLoader extends ClassLoader implements AutoCloseable {
                         known.add(name.substring(FOLDER.length(), end));
                     }
                 });
-        if (!known.contains(mutantId)) {
+        String currentId = mutantId.startsWith("C") ? "RM" + mutantId.substring(1) : mutantId;
+        if (!known.contains(currentId)) {
             jar.close();
             throw new NoSuchMutant("there is no mutant " + mutantId + " in " + jarPath + ", only " + known);
         }
         ClassLoader parent = MutantLoader.class.getClassLoader();
-        return new MutantLoader(jar, mutantId, parent == null ? ClassLoader.getSystemClassLoader() : parent);
+        return new MutantLoader(jar, currentId, parent == null ? ClassLoader.getSystemClassLoader() : parent);
     }
 
     /** {@link Simulation#run} with the bug. */

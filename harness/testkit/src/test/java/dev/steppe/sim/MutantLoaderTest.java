@@ -29,8 +29,12 @@ class MutantLoaderTest {
     @TempDir
     private Path folder;
 
-    /** A jar with one mutant, which changes a word of the output. */
     private Path jar() throws IOException {
+        return jar("word");
+    }
+
+    /** A jar with one mutant, which changes a word of the output. */
+    private Path jar(String mutantId) throws IOException {
         byte[] bytes;
         try (InputStream in = RaftCore.class.getClassLoader().getResourceAsStream(SIMULATION)) {
             bytes = in.readAllBytes();
@@ -42,7 +46,7 @@ class MutantLoaderTest {
         Path jar = folder.resolve("steppe-mutants.jar");
         try (OutputStream file = Files.newOutputStream(jar);
                 JarOutputStream out = new JarOutputStream(file)) {
-            out.putNextEntry(new JarEntry("mutants/word/" + SIMULATION));
+            out.putNextEntry(new JarEntry("mutants/" + mutantId + "/" + SIMULATION));
             out.write(bytes);
             out.closeEntry();
         }
@@ -64,6 +68,14 @@ class MutantLoaderTest {
     @Test
     void loadsMutatedClassInsteadOfOriginal() throws Exception {
         try (MutantLoader loader = MutantLoader.open(jar(), "word")) {
+            Map<?, ?> mutated = loader.run(5, 1, 1_000_000L, null, line -> {});
+            assertTrue(mutated.containsKey("simulatedHourS"), mutated.toString());
+        }
+    }
+
+    @Test
+    void findsAMutantOfRolloutsByItsReleasedId() throws Exception {
+        try (MutantLoader loader = MutantLoader.open(jar("RM5"), "C5")) {
             Map<?, ?> mutated = loader.run(5, 1, 1_000_000L, null, line -> {});
             assertTrue(mutated.containsKey("simulatedHourS"), mutated.toString());
         }

@@ -76,7 +76,7 @@ final class RestPhase {
             TaskChecker checker = region.taskChecker();
             if (!world.run(AGREEMENT_MAX_MS, () -> checker.disagreement().isEmpty())) {
                 throw new InvariantViolated(
-                        "N2", region.name() + ": " + checker.disagreement().orElse(""));
+                        "TK2", region.name() + ": " + checker.disagreement().orElse(""));
             }
         }
     }

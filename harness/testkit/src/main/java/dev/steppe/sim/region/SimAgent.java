@@ -61,7 +61,7 @@ final class SimAgent implements ClientMachine {
         try {
             runtime = ClientRuntime.open(config, node.declared(), session, this);
         } catch (IOException e) {
-            throw new InvariantViolated("N2", node.name() + " cannot start its client: " + e);
+            throw new InvariantViolated("TK2", node.name() + " cannot start its client: " + e);
         }
         session.start(runtime);
     }

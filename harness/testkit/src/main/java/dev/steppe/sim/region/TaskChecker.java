@@ -139,12 +139,12 @@ final class TaskChecker {
                 boolean isEarly = before == ClientStatus.UNKNOWN
                         && then.status().desired() == DesiredStatus.RUN
                         && world.nowMs() - history.unknownSinceMs < lostAfterMs - EARLY_MS;
-                require(!isEarly, "N4", name + " is lost before its lost_after is over");
+                require(!isEarly, "TK4", name + " is lost before its lost_after is over");
             }
             case FAILED ->
                 require(
                         history.hasFailure || history.hasLostRecord,
-                        "N7",
+                        "TK7",
                         name + " has failed, though none of its tasks has");
             default -> {}
         }
@@ -152,7 +152,7 @@ final class TaskChecker {
             boolean isCleaned = history.started.containsAll(history.tasksOf(TaskLife.Phase.POSTSTOP));
             require(
                     isCleaned || history.started.isEmpty() || history.hasLostRecord,
-                    "N8",
+                    "TK8",
                     name + " has ended without its poststop task");
         }
     }
@@ -162,10 +162,10 @@ final class TaskChecker {
         History history = history(task.allocationId());
         for (SimTask other : region.runningTasks()) {
             if (other.allocationId().equals(task.allocationId())) {
-                require(!other.name().equals(task.name()), "N1", "starts " + task + " while " + other + " runs");
+                require(!other.name().equals(task.name()), "TK1", "starts " + task + " while " + other + " runs");
                 require(
                         !history.isOf(TaskLife.Phase.POSTSTOP, task) || history.hasLostRecord,
-                        "N8",
+                        "TK8",
                         "starts " + task + " while " + other + " runs");
             } else if (history.disconnect().stopOnClientAfterMs() > 0) {
                 requireStoppedIfLost(other, task);
@@ -173,18 +173,18 @@ final class TaskChecker {
         }
         require(
                 !history.succeeded.contains(task.name()) || !history.isComplete() || history.isRestarted,
-                "N1",
+                "TK1",
                 "starts " + task + ", which has succeeded before");
         require(
                 !history.isOf(TaskLife.Phase.MAIN, task)
                         || history.succeeded.containsAll(history.tasksOf(TaskLife.Phase.PRESTART)),
-                "N8",
+                "TK8",
                 "starts " + task + " before its prestart task has succeeded");
         require(
                 !history.isRebooted
                         || history.isOf(TaskLife.Phase.POSTSTOP, task)
                         || task.node().hasContactSinceBoot(),
-                "N6",
+                "TK6",
                 "starts " + task + " after a reboot, before any server has responded");
         requireRestartDelay(task, history);
         history.started.add(task.name());
@@ -197,7 +197,7 @@ final class TaskChecker {
         boolean isWatched = agent.isAlive() && agent.startMs() < history.lostMs;
         require(
                 history.disconnect().stopOnClientAfterMs() == 0 || !isWatched,
-                "N5",
+                "TK5",
                 "starts " + replacement + " while the lost " + earlier + " runs");
     }
 
@@ -208,7 +208,7 @@ final class TaskChecker {
             require(
                     world.nowMs() - failedMs >= LocalJobs.RESTART_DELAY_MS
                             || !task.release().isEmpty(),
-                    "N9",
+                    "TK9",
                     "starts " + task + " only " + (world.nowMs() - failedMs) + " ms after its failure");
         }
     }
@@ -243,7 +243,7 @@ final class TaskChecker {
         if (isWanted && history.hasBeenAlone) {
             world.met(RegionMark.STOPPED_ON_CLIENT);
         }
-        require(!isWanted || hasCause || history.hasBeenAlone, "N3", "stops " + task + ", which the servers want");
+        require(!isWanted || hasCause || history.hasBeenAlone, "TK3", "stops " + task + ", which the servers want");
     }
 
     /** An operator restarts the tasks of an allocation. */
@@ -287,7 +287,7 @@ final class TaskChecker {
         }
         require(
                 world.nowMs() - history.unreachableMs < RECONNECT_MAX_MS,
-                "N4",
+                "TK4",
                 allocation.slot().name() + " (" + id + ") stays unknown, though its node is back");
     }
 
@@ -301,7 +301,7 @@ final class TaskChecker {
             long stopAfterMs = history(task.allocationId()).disconnect().stopOnClientAfterMs();
             require(
                     stopAfterMs == 0 || silenceMs <= stopAfterMs + LocalJobs.KILL_TIMEOUT_MS + SLACK_MS,
-                    "N5",
+                    "TK5",
                     "still runs " + task + " after " + silenceMs + " ms without a server");
         }
     }

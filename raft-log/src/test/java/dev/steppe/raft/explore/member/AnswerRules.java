@@ -71,7 +71,7 @@ final class AnswerRules {
         boolean isIgnored = is.matchIndexOf(id) == was.matchIndexOf(id)
                 && is.nextIndexOf(id) == was.nextIndexOf(id)
                 && after.requested.isEmpty();
-        check(!isFromUnknownDirectory(was, reply) || isIgnored, "U4 a strange directory is heard, of member", id);
+        check(!isFromUnknownDirectory(was, reply) || isIgnored, "FU4 a strange directory is heard, of member", id);
     }
 
     private void checkVote(VoteRequest request) {
@@ -89,7 +89,7 @@ final class AnswerRules {
         boolean mayVote = isUpToDate && (areVoters || !isEqual);
         check(
                 !grants || mayVote,
-                "U3 a vote of or for a non-member, or for a log that is behind, in term",
+                "FU3 a vote of or for a non-member, or for a log that is behind, in term",
                 request.term());
         boolean isDisturbed = before.isSticky() && was.leaderId() != request.fromMember() && !request.transfer();
         boolean isLater = request.preVote() || request.term() > was.term();
@@ -121,11 +121,11 @@ final class AnswerRules {
         ProposalVerdict free = isOpen ? ProposalVerdict.TRANSFERRING : ProposalVerdict.ACCEPTED;
         if (Event.of(event) == Event.PROPOSE) {
             ProposalVerdict right = led ? free : ProposalVerdict.NOT_LEADER;
-            check(after.answers.proposal == right, "U9 a proposal is not taken as it should be in term", was.term());
+            check(after.answers.proposal == right, "FU9 a proposal is not taken as it should be in term", was.term());
         }
         boolean changes = after.answers.change == MembershipVerdict.ACCEPTED;
         boolean mayChange = led && hasCommittedOfTerm(was) && openChangeCount() == 1;
-        check(!changes || mayChange, "U1 a change that may not begin yet, in term", was.term());
+        check(!changes || mayChange, "FU1 a change that may not begin yet, in term", was.term());
         boolean reads = after.answers.readIndex >= 0;
         check(!reads || hasCommittedOfTerm(is), "C1 a read before an entry of the term is committed", is.term());
     }
@@ -145,10 +145,10 @@ final class AnswerRules {
         open += after.answers.transfer == TransferVerdict.ACCEPTED ? 1 : 0;
         open -= after.answers.transferEnd != TransferEnd.NONE ? 1 : 0;
         boolean isOpen = CoreFields.transferTarget(is) != 0;
-        check(open == (isOpen ? 1 : 0), "U9 an attempt to hand over has not one end: still open", open);
-        check(!isOpen || is.role() == Role.LEADER, "U9 a transfer continues after its leadership of term", was.term());
+        check(open == (isOpen ? 1 : 0), "FU9 an attempt to hand over has not one end: still open", open);
+        check(!isOpen || is.role() == Role.LEADER, "FU9 a transfer continues after its leadership of term", was.term());
         boolean begins = is.role() == Role.LEADER && (was.role() != Role.LEADER || was.term() != is.term());
-        check(!begins || !isOpen, "U9 a leadership begins with a pending transfer, in term", is.term());
+        check(!begins || !isOpen, "FU9 a leadership begins with a pending transfer, in term", is.term());
     }
 
     private void checkRole() {
@@ -159,7 +159,7 @@ final class AnswerRules {
         int group = after.logs.group(after.log);
         boolean votes = Groups.isVoter(group, before.id());
         boolean mayStand = votes || (openChange() >= 0 && Groups.isVoter(openChange(), before.id()));
-        check(mayStand, "U3 a non-voter starts an election in term", is.term());
+        check(mayStand, "FU3 a non-voter starts an election in term", is.term());
         if (is.role() == Role.LEADER) {
             boolean isForced =
                     after.hardState.term() == is.term() && (!votes || after.hardState.votedFor() == before.id());
