@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** The region's nodes from the perspective of a job that runs on every node. */
 final class FleetNodes implements SystemNodes {
     /**
-     * Matches clients that do not report deployment health for such jobs; see {@code engine/docs/jobs/system-jobs.md},
-     * Updates.
+     * Matches clients that do not report deployment health for such jobs. If a suitable node has such a client, the job
+     * gets no deployment.
      */
     private static final NodeCondition TELLS_NO_HEALTH = NodeCondition.of(
             new Constraint("${attr.nomad.version}", Constraint.Operator.VERSION, "< 1.11.0"), ConditionParser.FIRST);

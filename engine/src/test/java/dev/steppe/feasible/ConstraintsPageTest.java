@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/constraints.md} lists exactly the operators and targets that exist. */
+/** {@code engine/docs/jobs/constraints.md} lists exactly the operators and targets that exist. */
 final class ConstraintsPageTest {
     private final List<String> lines;
 
     ConstraintsPageTest() throws IOException {
-        lines = Files.readAllLines(Path.of("docs/constraints.md"));
+        lines = Files.readAllLines(Path.of("docs/jobs/constraints.md"));
     }
 
     @Test

@@ -31,7 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The promises of {@code engine/docs/jobs/rollouts.md}, each in one interleaving. */
+/** The guarantees of {@code engine/docs/jobs/rollouts.md}, each in one interleaving. */
 final class RolloutWorldTest {
     private static final List<String> TALK = WorldJobs.TALK_REGIONS;
     private static final long SEED = 20;

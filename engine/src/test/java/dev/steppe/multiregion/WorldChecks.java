@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Checks the safety invariants of {@code engine/docs/jobs/rollouts.md} after every entry of every region. */
+/**
+ * Checks the safety invariants of rollouts, as {@code RolloutChecker} lists them, after every entry of every region.
+ */
 final class WorldChecks {
     /** What was observed of one rollout so far. */
     private static final class History {

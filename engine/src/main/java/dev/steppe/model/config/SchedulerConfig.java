@@ -4,7 +4,7 @@ import dev.steppe.base.Required;
 import dev.steppe.model.job.JobType;
 
 /**
- * How a region schedules ({@code engine/docs/start/concepts.md#scheduler-configuration}).
+ * How a region schedules ({@code engine/docs/reference/scheduler-configuration.md}).
  *
  * @param algorithm how nodes with enough free capacity are ranked
  * @param preemption job types that may preempt allocations of lower priority

@@ -3,6 +3,10 @@ package dev.steppe.model.rollout;
 /**
  * Operations that a region or an operator can request on a region's deployment of a rollout
  * ({@code engine/docs/jobs/rollouts.md#requests-between-regions}).
+ *
+ * <p>A region requests PREPARE and COMMIT only of itself, and COMPLETE too, unless an operator is the requester.
+ * PREPARE, UNBLOCK and COMMIT are refused while the region lacks healthy allocations, again unless an operator requests
+ * them.
  */
 public enum RolloutVerb {
     /** PENDING to RUNNING: the staged specification becomes the current version. */

@@ -6,9 +6,9 @@ import java.util.Deque;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The sampling search of {@code engine/docs/reference/scoring.md}, Search: visits ready nodes in an order derived from the
- * evaluation until enough of them fit; the best of those wins, the first among equals. A baseline for tests: the search
- * of {@code rank} must find a node that is at least as good.
+ * A sampling search: visits ready nodes in an order derived from the evaluation until enough of them fit; the best of
+ * those wins, the first among equals. A baseline for tests: the search of {@code rank} must find a node that is at
+ * least as good.
  *
  * <p>The position in the order is kept from one allocation to the next. Owned by one caller; deterministic for equal
  * calls in equal order.
@@ -62,7 +62,8 @@ public final class ReferenceSampler {
     }
 
     /**
-     * The number of candidates for one allocation; see {@code engine/docs/reference/scoring.md}, Search.
+     * The number of candidates for one allocation: 2 for batch jobs, the binary logarithm of the number of nodes for
+     * services, and at least 100 for a group with preferences.
      *
      * @param isChoosy whether the group has affinities or spreads
      * @param count of the group

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SettingsReader {
     private SettingsReader() {}
 
-    /** Absent members get their defaults; see {@code engine/docs/start/concepts.md}, Scheduler configuration. */
+    /** Absent members get their defaults; see {@code engine/docs/reference/scheduler-configuration.md}. */
     static SchedulerConfig config(ObjectReader world) {
         ObjectReader config = world.part("SchedulerConfig");
         ObjectReader preemption = config.part("PreemptionConfig");

@@ -16,9 +16,36 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the rules of rollouts ({@code engine/docs/jobs/rollouts.md#invariants}) over all regions after each entry.
- * What concerns the entry alone is checked by {@link EntryChecker}, what holds once faults have ended by
- * {@link RestPhase}.
+ * Checks the invariants of rollouts over all regions after each entry. {@link EntryChecker} checks the rules that
+ * concern one entry, and {@link RestPhase} the rules that hold once faults have ended. A violation names its rule, S
+ * for safety and L for liveness:
+ *
+ * <ul>
+ *   <li>S1: At most {@code max_parallel} regions are running or paused.
+ *   <li>S2: No region starts before those ahead of it, apart from the first {@code max_parallel}.
+ *   <li>S3: No region succeeds before every region was complete, unless an operator unblocked it. In a strict rollout
+ *       none succeeds before all are unblocking, or if another has failed.
+ *   <li>S4: All regions of a rollout have the same version, job file, region list and strategy.
+ *   <li>S5: The versions of a job only ascend, and a staged version is above the current version.
+ *   <li>S6: A version that is withdrawn before its start has changed no allocation and no other rollout, and a rollback
+ *       that it delayed is made up.
+ *   <li>S7: A region places nothing of a version before its turn, or after giving the version up.
+ *   <li>S8: A status never goes back, and a final status never changes.
+ *   <li>S9: A rollback concerns one region and belongs to no rollout. It is in the same entry as the failure, and
+ *       changes what runs.
+ *   <li>S10: At most one rollout of a job is active in a region.
+ *   <li>S11: A region fails with another region only as the failure policy specifies.
+ *   <li>S12: A request of an older rollout changes nothing.
+ *   <li>S14: Only a region itself writes its status, or requests PREPARE and COMMIT for it.
+ *   <li>S15: The same log produces the same state on every server.
+ *   <li>S16: Whatever happens to other regions, a healthy allocation of the current version is not stopped.
+ *   <li>L1: Once all faults have ended, a version that works succeeds in every region.
+ *   <li>L2: Every rollout ends, or reaches a status that only an operator can change. A region does not wait if the
+ *       policy fails it with another region.
+ *   <li>L3: No slot stays empty for longer than a tick while a region awaits its turn.
+ *   <li>L7: A region that is no longer listed stops the job once the others run the new version.
+ *   <li>L8: No region keeps planning while each of its plans is rejected.
+ * </ul>
  *
  * <p>No check of its own has the rule that no decision compares clocks of two regions: the clocks here are hours apart
  * and run at different speeds, so that such a decision breaks other rules.

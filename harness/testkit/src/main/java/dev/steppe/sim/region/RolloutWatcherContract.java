@@ -20,8 +20,8 @@ public final class RolloutWatcherContract {
      * A run takes some tenths of a second. Broken are:
      *
      * <ul>
-     *   <li>the rules of {@code engine/docs/jobs/rollouts.md#invariants} that do not depend on the order of regions: S4
-     *       to S6, S8 to S10, S12 and S14
+     *   <li>the rules of {@code RolloutChecker} that do not depend on the order of regions: S4 to S6, S8 to S10, S12
+     *       and S14
      *   <li>L1 and L2: once all faults have ended, every rollout ends, and a version that works gets into all of its
      *       regions, after no more than a few submissions
      *   <li>the same calls with the same times lead to the same intents
