@@ -146,7 +146,7 @@ final class MemberDraft {
             answers.transfer = output.transferVerdict();
         }
         if (output.transferEnd() != TransferEnd.NONE) {
-            RuleBroken.check(answers.transferEnd == TransferEnd.NONE, "U9 a transfer ends twice", core.term());
+            RuleBroken.check(answers.transferEnd == TransferEnd.NONE, "FU9 a transfer ends twice", core.term());
             answers.transferEnd = output.transferEnd();
         }
     }
