@@ -3,7 +3,7 @@ on: pull_request
 env:
   BUILD: mvn -B -ntp -q package -DskipTests
   JAR: benchmarks/target/benchmarks.jar
-  GATE: harness/target/steppe.jar
+  GATE: harness/gate/target/steppe-gate.jar
 jobs:
   gate:
     runs-on: ubuntu-latest
@@ -15,7 +15,7 @@ jobs:
       - run: $BUILD
       - run: git worktree add ../base ${{ github.event.pull_request.base.sha }} && cd ../base && $BUILD
       # Exit code 4: the runner was too busy to tell. The summary says so, and nobody is blocked.
-      - run: java -jar $GATE gate --base ../base/$JAR --head $JAR --out gate || [ $? = 4 ]
+      - run: java -jar $GATE --base ../base/$JAR --head $JAR --out gate || [ $? = 4 ]
       - if: always()
         run: cat gate/summary.md >> $GITHUB_STEP_SUMMARY
       - if: always()
