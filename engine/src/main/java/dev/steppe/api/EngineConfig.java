@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     marks nodes as down
  * @param retention how long jobs, nodes and allocations are kept after their end
  * @param history how many allocations {@link Engine#findCollected} still finds after that; anything but none needs
- *     {@code net.openhft:chronicle-map} on the class path, a JDK, and the flags that the README of Steppe names
+ *     {@code net.openhft:chronicle-map} on the class path, a JDK, and the flags in
+ *     {@code engine/docs/embed/embedding.md}
  * @param onFault called once if a fault ended the engine: as soon as its directory is free, so that the callback may
  *     open it again, or after a second if a thread hangs. Called on a thread that is no agent of the engine; with
  *     {@link EngineThreads#INVOKED}, on the thread that drives or closes the engine. What the callback throws is

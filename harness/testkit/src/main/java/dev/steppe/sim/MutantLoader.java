@@ -43,7 +43,8 @@ public final class MutantLoader extends ClassLoader implements AutoCloseable {
      */
     public static MutantLoader open(Path jarPath, String mutantId) throws NoSuchMutant, IOException {
         if (!Files.isReadable(jarPath)) {
-            throw new NoSuchMutant("there is no jar of mutants at " + jarPath + "; build it with mvn package -DskipTests, or leave --mutant out");
+            throw new NoSuchMutant("there is no jar of mutants at " + jarPath
+                    + "; build it with mvn package -DskipTests, or leave --mutant out");
         }
         JarFile jar = new JarFile(jarPath.toFile());
         TreeSet<String> known = new TreeSet<>();
