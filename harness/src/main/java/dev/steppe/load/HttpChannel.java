@@ -1,5 +1,7 @@
 package dev.steppe.load;
 
+import static java.net.HttpURLConnection.HTTP_OK;
+
 import dev.steppe.agent.process.ServerAccess;
 import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
@@ -27,7 +29,6 @@ final class HttpChannel implements SubmissionChannel, AutoCloseable {
     /** Requests in flight, each on a connection of its own. */
     private static final int CONNECTIONS_MAX = 64;
 
-    private static final int OK = 200;
     private static final Set<Integer> BUSY = Set.of(429, 503);
     private static final long RETRY_MS = 10;
 
@@ -86,7 +87,7 @@ final class HttpChannel implements SubmissionChannel, AutoCloseable {
         while (true) {
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             if (!BUSY.contains(response.statusCode())) {
-                return response.statusCode() == OK
+                return response.statusCode() == HTTP_OK
                         ? ""
                         : response.statusCode() + " " + response.body().strip();
             }

@@ -1,5 +1,7 @@
 package dev.steppe.benchmarks.api;
 
+import static java.net.HttpURLConnection.HTTP_OK;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,8 +12,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 
 /** Single requests to an agent, each of which must succeed. Any thread. */
 final class AgentCalls {
-    private static final int OK = 200;
-
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String address;
@@ -45,7 +45,7 @@ final class AgentCalls {
                 .method(method, BodyPublishers.ofString(body))
                 .build();
         HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
-        if (response.statusCode() != OK) {
+        if (response.statusCode() != HTTP_OK) {
             throw new IOException(method + " " + path + ": " + response.statusCode() + " " + response.body());
         }
         long index = response.headers().firstValueAsLong("X-Nomad-Index").orElse(0);

@@ -1,5 +1,10 @@
 package dev.steppe.client;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_NOT_IMPLEMENTED;
+import static java.net.HttpURLConnection.HTTP_OK;
+
 import dev.steppe.client.archive.UnfitContentException;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.download.ResponseStream;
@@ -25,11 +30,6 @@ final class DiskHandover {
     private static final long AGAIN_MS = 500;
     /** A transfer that breaks off shows that the node is there, but one that always does must not go on for ever. */
     private static final int BROKEN_MAX = 5;
-
-    private static final int OK = 200;
-    private static final int NOT_FOUND = 404;
-    private static final int STILL_RUNNING = 409;
-    private static final int NOT_SERVED = 501;
 
     private final ClientParts parts;
     private final AllocationRunner runner;
@@ -188,16 +188,17 @@ final class DiskHandover {
     private Attempt fetch(Predecessor source) {
         boolean hasBegun = false;
         try (ResponseStream response = parts.servers().disks().snapshot(source)) {
-            hasBegun = response.status() == OK;
+            hasBegun = response.status() == HTTP_OK;
             if (hasBegun) {
                 snapshot.receive(response);
                 snapshot.takeReceived(this::createDirectories);
             }
             return switch (response.status()) {
-                case OK -> new Attempt(Result.RECEIVED, "");
-                case NOT_FOUND -> new Attempt(Result.NO_DATA, "");
-                case STILL_RUNNING -> new Attempt(Result.STILL_RUNNING, "it still runs");
-                case NOT_SERVED -> new Attempt(Result.HOPELESS, "the client of its node is too old to send them");
+                case HTTP_OK -> new Attempt(Result.RECEIVED, "");
+                case HTTP_NOT_FOUND -> new Attempt(Result.NO_DATA, "");
+                case HTTP_CONFLICT -> new Attempt(Result.STILL_RUNNING, "it still runs");
+                case HTTP_NOT_IMPLEMENTED ->
+                    new Attempt(Result.HOPELESS, "the client of its node is too old to send them");
                 default -> new Attempt(Result.UNREACHABLE, response.excerpt());
             };
         } catch (UnfitContentException e) {

@@ -1,5 +1,9 @@
 package dev.steppe.agent.remote;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_NO_CONTENT;
+import static java.net.HttpURLConnection.HTTP_OK;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -35,9 +39,6 @@ public final class AgentClient {
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
-    private static final int OK = 200;
-    private static final int NO_CONTENT = 204;
-    private static final int CONFLICT = 409;
     /** How an agent answers if it does not know the region. */
     private static final String NO_REGION = "No path to region";
 
@@ -157,7 +158,7 @@ public final class AgentClient {
     /** The same with the headers of the response. */
     public HttpResponse<InputStream> download(String path) throws OperatingFault, InterruptedException {
         HttpResponse<InputStream> response = send(request("GET", path, null).build());
-        if (response.statusCode() == OK) {
+        if (response.statusCode() == HTTP_OK) {
             return response;
         }
         throw refusal(response, "GET " + path);
@@ -172,7 +173,7 @@ public final class AgentClient {
             HttpResponse<InputStream> response = send(HttpRequest.newBuilder(uri(path))
                     .PUT(BodyPublishers.ofFile(file))
                     .build());
-            if (response.statusCode() != OK) {
+            if (response.statusCode() != HTTP_OK) {
                 throw refusal(response, "PUT " + path);
             }
             response.body().close();
@@ -218,7 +219,7 @@ public final class AgentClient {
             throws OperatingFault, InterruptedException {
         HttpResponse<InputStream> response =
                 send(request(method, path, body).timeout(patience).build());
-        if (response.statusCode() != OK && response.statusCode() != NO_CONTENT) {
+        if (response.statusCode() != HTTP_OK && response.statusCode() != HTTP_NO_CONTENT) {
             throw refusal(response, method + " " + path);
         }
         try (InputStream content = response.body()) {
@@ -256,7 +257,7 @@ public final class AgentClient {
     private RefusedByAgent refusal(HttpResponse<InputStream> response, String request) {
         try (InputStream content = response.body()) {
             // The answer to a conflict is no sentence but the current value, which may be secret.
-            int shownBytes = response.statusCode() == CONFLICT ? 0 : ERROR_MAX_BYTES;
+            int shownBytes = response.statusCode() == HTTP_CONFLICT ? 0 : ERROR_MAX_BYTES;
             String sentence = new String(content.readNBytes(shownBytes), StandardCharsets.UTF_8);
             return refusal(response.statusCode(), sentence, request);
         } catch (IOException cut) {

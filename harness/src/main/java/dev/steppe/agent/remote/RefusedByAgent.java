@@ -1,12 +1,13 @@
 package dev.steppe.agent.remote;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+
 import dev.steppe.base.OperatingFault;
 
 /** An agent answered a request with an error. The message is the agent's, without control characters. */
 public final class RefusedByAgent extends OperatingFault {
     private static final long serialVersionUID = 1L;
-    private static final int NOT_FOUND = 404;
-    private static final int CONFLICT = 409;
 
     private final int status;
 
@@ -25,11 +26,11 @@ public final class RefusedByAgent extends OperatingFault {
 
     /** Whether what was asked for does not exist. */
     public boolean isMissing() {
-        return status == NOT_FOUND;
+        return status == HTTP_NOT_FOUND;
     }
 
     /** Whether something else was there than the request expected. */
     public boolean isConflict() {
-        return status == CONFLICT;
+        return status == HTTP_CONFLICT;
     }
 }

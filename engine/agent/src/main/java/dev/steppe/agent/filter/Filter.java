@@ -1,5 +1,7 @@
 package dev.steppe.agent.filter;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.IntNode;
@@ -38,7 +40,6 @@ public final class Filter implements Predicate<JsonNode> {
     /** The steps of reading a filter; most of them go into its patterns, which stay in memory. */
     private static final long PREPARATION_STEPS_MAX = 1L << 20;
 
-    private static final int BAD_REQUEST = 400;
     private static final int MATCH_STEPS = 4;
 
     private final WorkBudget budget;

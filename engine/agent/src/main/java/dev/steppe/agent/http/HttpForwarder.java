@@ -1,5 +1,11 @@
 package dev.steppe.agent.http;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_GATEWAY;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
+import static dev.steppe.agent.http.HttpStatus.OK;
+import static dev.steppe.agent.http.HttpStatus.SWITCHING_PROTOCOLS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.http.HttpServer.Answer;
@@ -37,10 +43,6 @@ public final class HttpForwarder {
     static final String HEADER = "X-Steppe-Forwarded";
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
-    private static final int OK = 200;
-    private static final int FORBIDDEN = 403;
-    private static final int ERROR = 500;
-    private static final int UNREACHABLE = 502;
     private static final int CONNECT_MAX_MS = 5_000;
     private static final int READ_MAX_MS = 1_000;
     private static final int CHANGE_MAX_MS = 30_000;
@@ -49,7 +51,6 @@ public final class HttpForwarder {
     /** WebSockets to one agent. */
     private static final int SOCKETS_MAX = 256;
 
-    private static final int SWITCHING = 101;
     /** A longer response is passed on piece by piece. */
     private static final int WHOLE_MAX_BYTES = 32 << 10;
 
@@ -95,7 +96,7 @@ public final class HttpForwarder {
         }
         if (!isPermitted(address)) {
             exchange.answer(Answer.text(
-                    UNREACHABLE, "nothing is passed on to " + address + ": without TLS, agents are on this machine"));
+                    BAD_GATEWAY, "nothing is passed on to " + address + ": without TLS, agents are on this machine"));
             return;
         }
         String uri = request.query().isEmpty() ? request.path() : request.path() + "?" + request.query();
@@ -122,7 +123,7 @@ public final class HttpForwarder {
                 .onSuccess(remote -> {
                     if (hasTls && !HttpTls.mayAnswer(remote, uri)) {
                         remote.close();
-                        exchange.answer(Answer.text(UNREACHABLE, wrongCertificate(address)));
+                        exchange.answer(Answer.text(BAD_GATEWAY, wrongCertificate(address)));
                         return;
                     }
                     remote.pause();
@@ -141,7 +142,7 @@ public final class HttpForwarder {
     }
 
     private static void refuseSocket(String address, Throwable fault, Exchange exchange) {
-        if (fault instanceof UpgradeRejectedException refusal && refusal.getStatus() != SWITCHING) {
+        if (fault instanceof UpgradeRejectedException refusal && refusal.getStatus() != SWITCHING_PROTOCOLS) {
             Buffer body = refusal.getBody();
             exchange.answer(Answer.text(refusal.getStatus(), body == null ? "refused by " + address : body.toString()));
         } else {
@@ -191,11 +192,11 @@ public final class HttpForwarder {
      */
     public CompletionStage<@Nullable JsonNode> change(String address, String method, String path) {
         if (!isPermitted(address)) {
-            throw new RequestRefused(UNREACHABLE, "nothing is passed on to " + address);
+            throw new RequestRefused(BAD_GATEWAY, "nothing is passed on to " + address);
         }
         return client.request(options(address, HttpMethod.valueOf(method), path).setTimeout(CHANGE_MAX_MS))
                 .compose(sent -> hasTls && !HttpTls.mayAnswer(sent.connection(), path)
-                        ? Future.failedFuture(new RequestRefused(UNREACHABLE, wrongCertificate(address)))
+                        ? Future.failedFuture(new RequestRefused(BAD_GATEWAY, wrongCertificate(address)))
                         : sent.send())
                 .compose(response -> response.body()
                         .<@Nullable JsonNode>compose(body -> response.statusCode() == OK
@@ -235,7 +236,7 @@ public final class HttpForwarder {
     private void send(String address, HttpClientRequest sent, Request request, Exchange exchange) {
         if (hasTls && !HttpTls.mayAnswer(sent.connection(), request.path())) {
             sent.reset();
-            exchange.answer(Answer.text(UNREACHABLE, wrongCertificate(address)));
+            exchange.answer(Answer.text(BAD_GATEWAY, wrongCertificate(address)));
             return;
         }
         exchange.onClosed(sent::reset);
@@ -265,7 +266,7 @@ public final class HttpForwarder {
 
     private static void refuse(String address, Throwable fault, Exchange exchange) {
         exchange.answer(Answer.text(
-                UNREACHABLE, "the agent at " + address + " cannot be reached (" + fault.getMessage() + "): start it"));
+                BAD_GATEWAY, "the agent at " + address + " cannot be reached (" + fault.getMessage() + "): start it"));
     }
 
     private void receive(String address, HttpClientResponse response, Exchange exchange) {

@@ -1,5 +1,7 @@
 package dev.steppe.agent.http;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import dev.steppe.jobspec.Times;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +13,6 @@ import java.util.Set;
 
 /** The parameters of a request. Some clients send a parameter twice: the first one counts. Immutable. */
 public final class Query {
-    private static final int BAD_REQUEST = 400;
     /** The longest time for which a read waits for a change, and how long it waits by default. */
     static final long WAIT_MAX_MS = 300_000;
 

@@ -1,5 +1,7 @@
 package dev.steppe.agent.http;
 
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import dev.steppe.access.Principal;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
@@ -40,8 +42,6 @@ final class VertxExchange implements Exchange, Stream {
     private static final int UNSENT_MAX_BYTES = 256 << 10;
     /** How long a request whose client is gone keeps its lease, should no answer come. */
     private static final long ORPHAN_MAX_MS = 60_000;
-
-    private static final int UNAVAILABLE = 503;
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;

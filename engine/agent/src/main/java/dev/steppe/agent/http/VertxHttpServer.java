@@ -1,5 +1,8 @@
 package dev.steppe.agent.http;
 
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
+import static dev.steppe.agent.http.HttpStatus.TOO_MANY_REQUESTS;
+
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.agent.http.OpenConnections.Verdict;
@@ -27,8 +30,6 @@ public final class VertxHttpServer implements HttpServer {
     /** Longer than the longest held read. */
     private static final int IDLE_MAX_SECONDS = 600;
 
-    private static final int FORBIDDEN = 403;
-    private static final int TOO_MANY = 429;
     private static final long CLOSE_WAIT_SECONDS = 10;
     /** How long a refused connection may take to ask for something, and so to learn why. */
     private static final long REFUSED_MAX_MS = 2_000;
@@ -94,7 +95,7 @@ public final class VertxHttpServer implements HttpServer {
         io.vertx.core.http.HttpServer server = loops.createHttpServer(options).requestHandler(request -> {
             VertxExchange exchange = new VertxExchange(request, loops.getOrCreateContext(), binding.responses());
             if (refused.contains(request.connection())) {
-                exchange.answerAndClose(TOO_MANY, connections.sentence() + ": close one, and try again");
+                exchange.answerAndClose(TOO_MANY_REQUESTS, connections.sentence() + ": close one, and try again");
             } else if (tls == null || isAuthorized(request, exchange)) {
                 new VertxRequestReader(request, exchange, binding.requests(), binding.bodyMaxBytes(), handler).start();
             } else {

@@ -1,5 +1,7 @@
 package dev.steppe.agent.http;
 
+import static dev.steppe.agent.http.HttpStatus.TOO_LARGE;
+
 import dev.steppe.agent.http.HttpServer.Handler;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.MemoryBudget.Lease;
@@ -23,7 +25,6 @@ final class VertxRequestReader {
     /** Less than this is no progress: a peer cannot keep its lease with a byte now and then. */
     private static final int PROGRESS_MIN_BYTES = 16 << 10;
 
-    private static final int TOO_LARGE = 413;
     private static final byte[] EMPTY = {};
 
     private final HttpServerRequest request;

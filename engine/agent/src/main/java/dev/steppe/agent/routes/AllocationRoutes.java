@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
@@ -28,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of allocations. */
 final class AllocationRoutes {
-    private static final int NOT_FOUND = 404;
     private static final String NO_ALLOCATION = "alloc not found";
 
     private AllocationRoutes() {}

@@ -1,5 +1,11 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
+import static dev.steppe.agent.http.HttpStatus.METHOD_NOT_ALLOWED;
+import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
+import static dev.steppe.agent.http.HttpStatus.OK;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.HttpForwarder;
 import dev.steppe.agent.http.HttpServer;
@@ -71,11 +77,6 @@ public final class ApiServer implements AutoCloseable {
     private static final int FILE_THREADS = 4;
     private static final int HELD_MAX = 20_000;
     private static final long CERTIFICATE_CHECK_SECONDS = TimeUnit.HOURS.toSeconds(12);
-    private static final int FORBIDDEN = 403;
-
-    private static final int WRONG_METHOD = 405;
-    private static final int NOT_SERVED = 501;
-    private static final int UNAVAILABLE = 503;
 
     private final FeedExecutor feeds = new FeedExecutor();
     private final FeedExecutor files = new FeedExecutor("api-files", FILE_THREADS);
@@ -232,7 +233,7 @@ public final class ApiServer implements AutoCloseable {
             if (route == null) {
                 exchange.answer(
                         match.isKnown()
-                                ? Answer.text(WRONG_METHOD, "Invalid method")
+                                ? Answer.text(METHOD_NOT_ALLOWED, "Invalid method")
                                 : UnservedRoutes.response(request.path()));
                 return;
             }
@@ -262,7 +263,7 @@ public final class ApiServer implements AutoCloseable {
                     && !ApiRoutes.isOfAgent(route)
                     && !route.path().equals(ExecRoute.ACTION_PATH)
                     && !call.region().access().isServer()) {
-                throw new RequestRefused(NOT_SERVED, "this agent is a client: send the request to a server");
+                throw new RequestRefused(NOT_IMPLEMENTED, "this agent is a client: send the request to a server");
             }
             address = isOfTask
                     ? TaskRoutes.remoteAddress(call)
@@ -283,7 +284,7 @@ public final class ApiServer implements AutoCloseable {
         if (endpoint instanceof Route.Read read) {
             reads.answer(read, call, request, exchange);
         } else if (endpoint instanceof Route.Report report) {
-            exchange.answer(Answers.json(Answers.OK, report.report().apply(call), call.query(), Map.of()));
+            exchange.answer(Answers.json(OK, report.report().apply(call), call.query(), Map.of()));
         } else if (endpoint instanceof Route.Whole whole) {
             exchange.answer(whole.answer().apply(call));
         } else if (endpoint instanceof Route.Later later) {

@@ -1,5 +1,8 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
@@ -30,9 +33,6 @@ import java.util.function.LongSupplier;
 
 /** Routes that start children of parameterized and periodic jobs. */
 final class ChildRoutes {
-    private static final int BAD_REQUEST = 400;
-    private static final int ERROR = 500;
-
     private final LongSupplier wallClock;
 
     /** @param wallClock Unix milliseconds */

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -43,7 +45,6 @@ import java.util.function.Function;
 
 /** Routes of deployments. */
 final class DeploymentRoutes {
-    private static final int ERROR = 500;
     private static final String NO_DEPLOYMENT = "deployment not found";
 
     private DeploymentRoutes() {}

@@ -1,5 +1,11 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.CONFLICT;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import dev.steppe.access.Principal;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.Content;
@@ -35,12 +41,6 @@ final class DiskRoutes {
     private static final System.Logger LOG = System.getLogger(DiskRoutes.class.getName());
     /** Snapshots that are sent at a time; each has a thread. */
     private static final int SNAPSHOTS_MAX = 32;
-
-    private static final int BAD_REQUEST = 400;
-    private static final int FORBIDDEN = 403;
-    private static final int NOT_FOUND = 404;
-    private static final int CONFLICT = 409;
-    private static final int UNAVAILABLE = 503;
 
     private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
 

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -36,7 +38,6 @@ import java.util.function.Predicate;
 
 /** Routes of evaluations. */
 final class EvaluationRoutes {
-    private static final int BAD_REQUEST = 400;
     /** Evaluations that one request deletes by a filter; clients repeat it until none is left. */
     private static final int DELETED_MAX = 1_000;
 

@@ -1,5 +1,8 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -48,8 +51,6 @@ import org.jspecify.annotations.Nullable;
 final class EventStreams {
     private static final int VIEWS_MAX = 256;
     private static final int STREAMS_MAX = 1_000;
-    private static final int BAD_REQUEST = 400;
-    private static final int UNAVAILABLE = 503;
     private static final long HEARTBEAT_SECONDS = 10;
     private static final Content HEARTBEAT = Content.of("{}\n");
     private static final Set<String> TOPICS = Set.of("*", "Job", "Evaluation", "Allocation", "Deployment", "Node");

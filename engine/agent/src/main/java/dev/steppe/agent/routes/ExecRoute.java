@@ -1,5 +1,9 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -29,9 +33,6 @@ final class ExecRoute {
     /** The only route of a job that a client serves. */
     static final String ACTION_PATH = "/v1/job/{job}/action";
 
-    private static final int BAD_REQUEST = 400;
-    private static final int ERROR = 500;
-    private static final int UNAVAILABLE = 503;
     /** Commands that may run at once. */
     private static final int COMMANDS_MAX = 256;
 

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -24,8 +26,6 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /** Requests for the files of an allocation, which its client answers. */
 final class FileRoutes {
-    private static final int NOT_FOUND = 404;
-
     private final ScheduledExecutorService executor;
 
     /** {@code executor} reads the files. */

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.Content;
@@ -20,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileStream implements Runnable {
     private static final String LOGS = "alloc/logs/";
-    private static final int NOT_FOUND = 404;
     private static final int PIECE_MAX_BYTES = 64 << 10;
     private static final long FOLLOW_MS = 200;
     /** Pauses after which an empty object shows that the connection is alive. */

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -28,7 +30,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Finds jobs, their groups and tasks, allocations and nodes by a part of their name, in upper or lower case. */
 final class FuzzySearch {
-    private static final int BAD_REQUEST = 400;
     private static final int TEXT_MIN_CHARS = 2;
     /** Matches of each kind in an answer. */
     private static final int MATCHES_MAX = 20;

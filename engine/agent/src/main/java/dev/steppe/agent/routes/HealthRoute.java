@@ -1,5 +1,9 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.OK;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.HttpServer;
@@ -26,8 +30,6 @@ final class HealthRoute {
     /** The field of {@code stats.raft} in {@code /v1/agent/self} in which a server says why it takes no writes. */
     static final String WRITE_FAULT = "write_fault";
 
-    private static final int BAD_REQUEST = 400;
-    private static final int ERROR = 500;
     private static final String SERVER = "server";
     private static final String CLIENT = "client";
 
@@ -89,7 +91,7 @@ final class HealthRoute {
                 put(node, "certificates", !certificates.hasEnded(), String.join("; ", certificates.warnings()));
             }
             boolean isOk = node.valueStream().allMatch(part -> part.path("ok").asBoolean());
-            return Answers.json(isOk ? Answers.OK : ERROR, node, call.query(), Map.of());
+            return Answers.json(isOk ? OK : ERROR, node, call.query(), Map.of());
         });
     }
 

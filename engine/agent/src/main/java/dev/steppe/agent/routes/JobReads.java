@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -43,8 +45,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes that read jobs. */
 final class JobReads {
-    private static final int BAD_REQUEST = 400;
-
     private JobReads() {}
 
     static List<Route> routes() {

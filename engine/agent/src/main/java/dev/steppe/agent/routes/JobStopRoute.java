@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
@@ -22,8 +24,6 @@ import java.util.concurrent.CompletionStage;
 
 /** The route that stops or purges a job, in one region or in all of its regions. */
 final class JobStopRoute {
-    private static final int ERROR = 500;
-
     private JobStopRoute() {}
 
     static Route route() {

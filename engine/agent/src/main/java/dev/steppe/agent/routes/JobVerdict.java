@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.JobWriter;
@@ -29,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param warnings about fields that will have no effect
  */
 record JobVerdict(List<String> errors, List<String> warnings) {
-    private static final int ERROR = 500;
     private static final CachedJobCheck CHECK = new CachedJobCheck();
 
     static JobVerdict of(JobRequest request, Region region) {

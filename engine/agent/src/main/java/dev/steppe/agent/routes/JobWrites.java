@@ -1,5 +1,8 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -53,8 +56,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes that submit, plan and change jobs. */
 final class JobWrites {
-    private static final int BAD_REQUEST = 400;
-    private static final int ERROR = 500;
     private static final long START_WAIT_SECONDS = 2;
     private static final int ATTEMPTS_MAX = 16;
 

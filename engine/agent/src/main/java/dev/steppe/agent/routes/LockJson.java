@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,7 +12,6 @@ import java.util.UUID;
 
 /** The lock of a variable in requests and responses. */
 final class LockJson {
-    private static final int BAD_REQUEST = 400;
     private static final long TTL_MIN_MS = 10_000;
     private static final long TTL_MAX_MS = 86_400_000;
     private static final long DEFAULT_MS = 15_000;

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.OK;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -59,8 +61,8 @@ final class MetricsRoute {
         List<Gauge> gauges = found.toList();
         return call.query().choice("format", "json", "prometheus").equals("prometheus")
                 ? new HttpServer.Answer(
-                        Answers.OK, "text/plain; version=0.0.4; charset=utf-8", Map.of(), Content.of(text(gauges)))
-                : Answers.json(Answers.OK, json(gauges), call.query(), Map.of());
+                        OK, "text/plain; version=0.0.4; charset=utf-8", Map.of(), Content.of(text(gauges)))
+                : Answers.json(OK, json(gauges), call.query(), Map.of());
     }
 
     private static String text(List<Gauge> gauges) {

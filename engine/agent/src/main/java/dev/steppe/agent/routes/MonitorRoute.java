@@ -1,5 +1,10 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.Content;
@@ -23,11 +28,6 @@ import java.util.concurrent.Semaphore;
 
 /** The route that follows the log of an agent: this one, or that of a node or of another server. */
 final class MonitorRoute {
-
-    private static final int BAD_REQUEST = 400;
-    private static final int NOT_FOUND = 404;
-    private static final int NOT_BUILT = 501;
-    private static final int UNAVAILABLE = 503;
     private static final int READERS_MAX = 32;
 
     private final ScheduledExecutorService executor;
@@ -68,7 +68,7 @@ final class MonitorRoute {
         }
         String address = node.node().attributes().getOrDefault(NodeClient.ADDRESS_ATTRIBUTE, "");
         if (address.isEmpty()) {
-            throw new RequestRefused(NOT_BUILT, "the node is simulated: no agent runs there");
+            throw new RequestRefused(NOT_IMPLEMENTED, "the node is simulated: no agent runs there");
         }
         return address;
     }
@@ -76,7 +76,7 @@ final class MonitorRoute {
     /** {@code wanted} is an id, a name, or {@code leader}. */
     private static String addressOfServer(Region region, String wanted) {
         if (!region.access().isServer()) {
-            throw new RequestRefused(NOT_BUILT, "this agent is a client: ask a server for the log of servers");
+            throw new RequestRefused(NOT_IMPLEMENTED, "this agent is a client: ask a server for the log of servers");
         }
         RaftStatus status = region.access().status();
         int memberId = ServerRoutes.servers(region).stream()

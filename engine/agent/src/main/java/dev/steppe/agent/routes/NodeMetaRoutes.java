@@ -1,5 +1,9 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -25,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** Routes that read and change the metadata of a node. Its client keeps it, and servers pass requests on to it. */
 final class NodeMetaRoutes {
     private static final String PATH = "/v1/client/metadata";
-    private static final int BAD_REQUEST = 400;
-    private static final int ERROR = 500;
-    private static final int NOT_BUILT = 501;
 
     private NodeMetaRoutes() {}
 
@@ -80,7 +81,7 @@ final class NodeMetaRoutes {
         }
         if (!access.isServer()) {
             throw new RequestRefused(
-                    NOT_BUILT, "this agent is the client of another node: send the request to a server");
+                    NOT_IMPLEMENTED, "this agent is the client of another node: send the request to a server");
         }
         NodeRow row = NodeRoutes.named(id, call.region().feed().state());
         if (row == null) {
@@ -88,7 +89,8 @@ final class NodeMetaRoutes {
         }
         String address = row.node().attributes().get(NodeClient.ADDRESS_ATTRIBUTE);
         if (address == null) {
-            throw new RequestRefused(NOT_BUILT, "the node is simulated or embedded: no client keeps its metadata");
+            throw new RequestRefused(
+                    NOT_IMPLEMENTED, "the node is simulated or embedded: no client keeps its metadata");
         }
         throw new ServedElsewhere(address);
     }

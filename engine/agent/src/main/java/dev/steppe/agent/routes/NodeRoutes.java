@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -41,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of nodes. */
 final class NodeRoutes {
-    private static final int ERROR = 500;
     private static final String NO_NODE = "node not found";
 
     private NodeRoutes() {}

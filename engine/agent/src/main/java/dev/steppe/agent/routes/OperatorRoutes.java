@@ -1,5 +1,10 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.OK;
+import static dev.steppe.agent.http.HttpStatus.TOO_MANY_REQUESTS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
@@ -43,9 +48,6 @@ import java.util.stream.Stream;
 /** Routes of operators: the group of servers, how the region schedules, and garbage collection. */
 final class OperatorRoutes {
     private static final int PORT_DIGITS_MAX = 5;
-    private static final int BAD_REQUEST = 400;
-    private static final int ERROR = 500;
-    private static final int UNHEALTHY = 429;
 
     private OperatorRoutes() {}
 
@@ -244,7 +246,7 @@ final class OperatorRoutes {
         return region.read(GatewayMessage.DescribeMembers::new, Members.class).thenApply(members -> {
             ObjectNode node = ServerHealth.of(region, members);
             boolean isHealthy = node.path("Healthy").asBoolean();
-            return Answers.json(isHealthy ? Answers.OK : UNHEALTHY, node, call.query(), Map.of());
+            return Answers.json(isHealthy ? OK : TOO_MANY_REQUESTS, node, call.query(), Map.of());
         });
     }
 

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.http.RequestRefused;
@@ -22,7 +24,6 @@ import java.util.concurrent.CompletionStage;
 final class ParseRoute {
     static final String PATH = "/v1/jobs/parse";
 
-    private static final int BAD_REQUEST = 400;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private ParseRoute() {}

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -25,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of the queue. The leader answers them, as only it knows which nodes are reserved. */
 final class QueueRoutes {
-    private static final int NOT_FOUND = 404;
     private static final double WHOLE_DEVICE = 1_000;
     private static final long JOBS_DEFAULT = 1_000;
 

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.Region;
@@ -24,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * Values that the region's block supplied go back into that block, so an edit of them concerns that region only.
  */
 final class RegionalCopy {
-    private static final int BAD_REQUEST = 400;
-
     private final Job read;
     private final Multiregion regions;
     /** The region's block in {@code read}. */

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
@@ -34,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of rollouts over regions. Any region answers for all of them. */
 final class RolloutRoutes {
-    private static final int ERROR = 500;
-
     private final LongSupplier wallClock;
 
     /** @param wallClock Unix milliseconds */

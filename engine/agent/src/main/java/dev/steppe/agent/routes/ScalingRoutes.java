@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -40,7 +42,6 @@ import java.util.function.LongSupplier;
 
 /** Scales groups of jobs, and keeps who did that: the newest events of each group. */
 final class ScalingRoutes {
-    private static final int BAD_REQUEST = 400;
     private static final int EVENT_MAX_BYTES = 4_096;
     private static final int ATTEMPTS_MAX = 16;
 

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -31,7 +33,6 @@ final class SearchRoutes {
     /** Matches of each kind in an answer. */
     private static final int MATCHES_MAX = 20;
 
-    private static final int BAD_REQUEST = 400;
     /** What the context {@code all} searches. */
     private static final List<String> KINDS = List.of("jobs", "allocs", "evals", "deployment", "nodes");
     /** Searched only in their own context. */

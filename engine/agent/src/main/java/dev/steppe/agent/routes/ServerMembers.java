@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.OK;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -96,7 +98,7 @@ final class ServerMembers {
             node.put("ServerDC", own.access().places().datacenter());
             ArrayNode members = node.putArray("Members");
             byRegion.forEach(members::addAll);
-            return Answers.json(Answers.OK, node, call.query(), Map.of());
+            return Answers.json(OK, node, call.query(), Map.of());
         });
     }
 

@@ -1,5 +1,9 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.TOO_MANY_REQUESTS;
+
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.BlockingStreams;
 import dev.steppe.agent.http.HttpServer;
@@ -28,7 +32,6 @@ import java.util.function.LongSupplier;
 
 /** Saves and restores the state of a region. Each request takes a thread of its own, so few run at a time. */
 final class SnapshotRoutes {
-
     private static final int SAVES_MAX = 4;
     /** A restore has the present state, the image and its rows in memory, and rows take several times their image. */
     private static final long STATE_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
@@ -38,10 +41,6 @@ final class SnapshotRoutes {
     private static final long LOST_ENTRIES_PER_MS = 10;
     /** Keeps a wrong clock from using up the indexes. */
     private static final long AGE_MAX_MS = TimeUnit.DAYS.toMillis(365);
-
-    private static final int BAD_REQUEST = 400;
-    private static final int TOO_MANY = 429;
-    private static final int ERROR = 500;
 
     private final LongSupplier wallClock;
     private final ThreadFactory threads = new NamedThreads("api-snapshot", HaltSwitch.log());
@@ -81,7 +80,7 @@ final class SnapshotRoutes {
     private void start(Semaphore permits, Exchange exchange, Transfer transfer) {
         if (!permits.tryAcquire()) {
             throw new RequestRefused(
-                    TOO_MANY, "this server is busy with other snapshots: try again when they are done");
+                    TOO_MANY_REQUESTS, "this server is busy with other snapshots: try again when they are done");
         }
         threads.newThread(() -> run(permits, exchange, transfer).run()).start();
     }

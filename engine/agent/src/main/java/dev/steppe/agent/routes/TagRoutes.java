@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -22,7 +24,6 @@ import java.util.function.LongSupplier;
 
 /** Routes that name versions of a job. */
 final class TagRoutes {
-    private static final int ERROR = 500;
     private static final String PATH = "/v1/job/{job}/versions/{tag}/tag";
 
     private final LongSupplier wallClock;

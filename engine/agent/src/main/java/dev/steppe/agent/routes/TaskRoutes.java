@@ -1,5 +1,10 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -33,12 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests to the client of an allocation's node: logs, signals, restarts and checks. */
 final class TaskRoutes {
-
-    private static final int BAD_REQUEST = 400;
-    private static final int NOT_FOUND = 404;
-    private static final int NOT_BUILT = 501;
-    private static final int ERROR = 500;
-
     private final ScheduledExecutorService executor;
 
     /** {@code executor} sends logs piece by piece. */
@@ -113,7 +112,7 @@ final class TaskRoutes {
         if (id == null || client == null) {
             row(call);
             throw new RequestRefused(
-                    NOT_BUILT, "the node of this allocation is simulated: there are no files, logs or processes");
+                    NOT_IMPLEMENTED, "the node of this allocation is simulated: there are no files, logs or processes");
         }
         return new Target(id, client);
     }

@@ -1,5 +1,9 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
+
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.HttpServer.Answer;
@@ -13,10 +17,6 @@ import java.util.Map;
  * served, so that none is mistaken for a job with a slash in its id or for a wrong method.
  */
 final class UnservedRoutes {
-    private static final int BAD_REQUEST = 400;
-    private static final int NOT_FOUND = 404;
-    private static final int NOT_IMPLEMENTED = 501;
-
     /** Paths with a common beginning, and the feature behind those of them that have no route. */
     private record Family(String prefix, String feature) {}
 

@@ -1,5 +1,9 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+import static dev.steppe.agent.http.HttpStatus.OK;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.http.HttpServer.Answer;
@@ -22,9 +26,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Routes that show what allocations and nodes use. The client of the node measures it. */
 final class UsageRoutes {
-    private static final int NOT_FOUND = 404;
-    private static final int UNAVAILABLE = 503;
-
     private UsageRoutes() {}
 
     static List<Route> routes() {
@@ -46,7 +47,7 @@ final class UsageRoutes {
     }
 
     private static CompletionStage<Answer> answer(Call call, CompletionStage<JsonNode> usage) {
-        return usage.thenApply(json -> Answers.json(Answers.OK, json, call.query(), Map.of()));
+        return usage.thenApply(json -> Answers.json(OK, json, call.query(), Map.of()));
     }
 
     private static CompletionStage<JsonNode> allocation(Call call) {

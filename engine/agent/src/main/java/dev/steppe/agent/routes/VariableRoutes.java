@@ -1,5 +1,8 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
@@ -26,8 +29,6 @@ import java.util.function.LongSupplier;
  * what is encrypted. What users wrote into a variable is in no refusal.
  */
 final class VariableRoutes {
-    private static final int BAD_REQUEST = 400;
-    private static final int ERROR = 500;
     private static final String PARAMETER = "variable";
 
     private final LongSupplier wallClock;

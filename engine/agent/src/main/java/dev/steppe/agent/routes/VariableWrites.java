@@ -1,5 +1,10 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.CONFLICT;
+import static dev.steppe.agent.http.HttpStatus.NO_CONTENT;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -36,10 +41,6 @@ import org.jspecify.annotations.Nullable;
  * this is the newest; otherwise again. What users wrote into a variable is in no refusal.
  */
 final class VariableWrites {
-    private static final int NO_CONTENT = 204;
-    private static final int BAD_REQUEST = 400;
-    private static final int CONFLICT = 409;
-    private static final int UNAVAILABLE = 503;
     private static final int ITEMS_MAX_BYTES = 65_536;
     private static final int ATTEMPTS_MAX = 16;
 

@@ -1,5 +1,8 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.http.ApiPaths;
@@ -27,8 +30,6 @@ import java.util.stream.IntStream;
  * agent.
  */
 final class VolumeDirectories {
-    private static final int BAD_REQUEST = 400;
-    private static final int NOT_FOUND = 404;
     private static final String PATH = ApiPaths.CLIENT + "volume/";
 
     private VolumeDirectories() {}

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -50,7 +52,6 @@ import org.jspecify.annotations.Nullable;
  * said are a key-value.
  */
 final class VolumeRoutes {
-    private static final int ERROR = 500;
     private static final String NO_VOLUME = "volume not found";
     /** The one plugin for host volumes that clients have: it makes a directory. */
     private static final String PLUGIN = "mkdir";

@@ -1,5 +1,8 @@
 package dev.steppe.agent.routing;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.OK;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,8 +22,6 @@ import java.util.concurrent.CompletionException;
 
 /** Puts results into the form of an HTTP answer: JSON for objects, plain text for errors. */
 public final class Answers {
-    public static final int OK = 200;
-    private static final int ERROR = 500;
     private static final String JSON = "application/json";
     private static final ObjectWriter COMPACT = new ObjectMapper().writer();
     private static final ObjectWriter PRETTY = COMPACT.withDefaultPrettyPrinter();

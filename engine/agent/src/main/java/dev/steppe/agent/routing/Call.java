@@ -1,5 +1,7 @@
 package dev.steppe.agent.routing;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -32,7 +34,6 @@ public record Call(
         Content body,
         Inputs inputs,
         JsonNode options) {
-    private static final int BAD_REQUEST = 400;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /** The value of a parameter in the path. */

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routing;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * wrong type refuses the request.
  */
 public record Description(JsonNode json) {
-    private static final int BAD_REQUEST = 400;
     private static final int NAME_MAX_CHARS = 128;
     private static final int TEXT_MAX_CHARS = 256;
 

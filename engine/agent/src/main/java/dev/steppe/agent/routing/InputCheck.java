@@ -1,5 +1,7 @@
 package dev.steppe.agent.routing;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -26,7 +28,6 @@ import java.util.Set;
  * <p>The body is read as a stream, and no refusal quotes a value of it: it may be large, or secret.
  */
 public final class InputCheck {
-    private static final int BAD_REQUEST = 400;
     private static final int QUOTED_MAX_CHARS = 64;
     /** As lenient as the reader of jobs, so that no body passes unchecked. */
     static final JsonFactory JSON = JsonFactory.builder()

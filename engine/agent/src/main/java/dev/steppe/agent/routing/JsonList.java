@@ -1,5 +1,7 @@
 package dev.steppe.agent.routing;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -16,8 +18,6 @@ import java.util.stream.Stream;
 public final class JsonList {
     /** A worker holds the text three times while it builds the response. */
     static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
-
-    private static final int BAD_REQUEST = 400;
 
     private final ArrayNode rows = JsonNodeFactory.instance.arrayNode();
     private final boolean isPretty;

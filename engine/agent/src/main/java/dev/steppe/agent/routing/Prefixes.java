@@ -1,12 +1,12 @@
 package dev.steppe.agent.routing;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.http.RequestRefused;
 
 /** Reads the parameter {@code prefix} of lists whose rows have identifiers in the form of a UUID. */
 public final class Prefixes {
-    private static final int ERROR = 500;
-
     private Prefixes() {}
 
     public static IdPrefix of(Call call) {

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routing;
 
+import static dev.steppe.agent.http.HttpStatus.OK;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.state.Found;
@@ -74,7 +76,7 @@ public record Route(String method, String path, String summary, Inputs inputs, S
      */
     public record Written(int status, long index, @Nullable JsonNode body) {
         public Written(long index, @Nullable JsonNode body) {
-            this(Answers.OK, index, body);
+            this(OK, index, body);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routing;
 
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import dev.steppe.agent.http.HttpForwarder;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
@@ -20,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * still holds. Any thread.
  */
 public final class StateReads {
-    private static final int UNAVAILABLE = 503;
-
     private final HttpForwarder forwarder;
     private final BiConsumer<List<Exchange>, Runnable> workers;
 

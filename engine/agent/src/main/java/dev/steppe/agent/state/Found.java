@@ -1,5 +1,8 @@
 package dev.steppe.agent.state;
 
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+import static dev.steppe.agent.http.HttpStatus.OK;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -25,8 +28,6 @@ public record Found(
         Interest interest,
         Supplier<Body> body,
         @Nullable Remote remote) {
-    private static final int OK = 200;
-    private static final int NOT_FOUND = 404;
 
     /** A result; {@code nextToken} is where the next page of a list begins, empty if there is none. */
     public record Body(JsonNode json, String nextToken) {}

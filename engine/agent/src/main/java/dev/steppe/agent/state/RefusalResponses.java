@@ -1,5 +1,10 @@
 package dev.steppe.agent.state;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
+import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
@@ -17,11 +22,6 @@ import java.util.stream.Stream;
  */
 public final class RefusalResponses {
     public static final String NO_JOB = "job not found";
-
-    private static final int BAD_REQUEST = 400;
-    private static final int FORBIDDEN = 403;
-    private static final int NOT_FOUND = 404;
-    private static final int ERROR = 500;
 
     /** What was refused, as far as the words depend on it. */
     public enum Operation {

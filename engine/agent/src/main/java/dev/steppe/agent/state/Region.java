@@ -1,5 +1,8 @@
 package dev.steppe.agent.state;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.command.Command;
@@ -40,8 +43,6 @@ public record Region(
         HeldReads heldReads,
         SharedAnswers answers,
         Executor workers) {
-    private static final int ERROR = 500;
-    private static final int UNAVAILABLE = 503;
 
     /**
      * A request was carried out.

@@ -1,5 +1,7 @@
 package dev.steppe.agent.state;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.agent.http.HttpForwarder;
@@ -20,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class Regions {
     /** The region that clients name if their user named none. */
     public static final String DEFAULT_NAME = "global";
-
-    private static final int ERROR = 500;
 
     private final Map<String, Region> byName;
     private final Map<String, OtherRegion> remote;

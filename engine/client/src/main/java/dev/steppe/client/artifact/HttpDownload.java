@@ -1,5 +1,7 @@
 package dev.steppe.client.artifact;
 
+import static java.net.HttpURLConnection.HTTP_OK;
+
 import dev.steppe.client.archive.ArchiveEntry;
 import dev.steppe.client.archive.ArchiveExtractor;
 import dev.steppe.client.archive.ArchiveFormat;
@@ -35,7 +37,6 @@ final class HttpDownload extends ArtifactDownload {
     private static final int LIST_MAX_BYTES = 4 << 20;
     private static final int REDIRECTS_MAX = 10;
     private static final int CHUNK_BYTES = 64 << 10;
-    private static final int OK = 200;
 
     private final ArtifactAddress address;
     private final String subdirectory;
@@ -201,7 +202,7 @@ final class HttpDownload extends ArtifactDownload {
                 headers.putAll(request.headers());
             }
             ResponseStream response = fetcher.web.get(at, headers, request.isInsecure());
-            if (response.status() == OK) {
+            if (response.status() == HTTP_OK) {
                 return response;
             }
             response.close();
