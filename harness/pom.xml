@@ -25,6 +25,12 @@
 
   <dependencies>
     <dependency>
+      <!-- The records of the API are read and described by their @Nullable, at run time. -->
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.steppe</groupId>
       <artifactId>agent</artifactId>
     </dependency>

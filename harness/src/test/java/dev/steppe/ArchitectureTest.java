@@ -7,7 +7,7 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
-            agent.config agent.log agent.process agent.routes agent.snapshot agent.state agent.tls
+            agent.config agent.log agent.object agent.process agent.routes agent.snapshot agent.state agent.tls
             agent.variable applier capacity client client.link client.session codec command console feasible
             fsm gate gateway hcl jobfile jobspec keyvalue leader model.condition model.config model.job
             model.job.need model.job.policy model.node model.placement model.rollout

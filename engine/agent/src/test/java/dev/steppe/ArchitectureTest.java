@@ -14,17 +14,18 @@ final class ArchitectureTest extends ArchitectureContract {
             raft.log raft.quorum raft.recovery raft.storage raft.storage.file reconcile
             runtime server state text transport transport.tcp transport.tls
             """).packages("""
-            agent.api      | IO |
+            agent.object   | IO |
+            agent.api      | IO | agent.object
             agent.log      | IO |
             agent.snapshot | IO |
             agent.tls      | IO |
             agent.variable | IO |
             agent.config   | IO | agent.log
             agent.http     | IO | agent.log
-            agent.filter   | IO | agent.api agent.http
-            agent.state    | IO | agent.api agent.http agent.variable
-            agent.routing  | IO | agent.api agent.filter agent.http agent.state
-            agent.routes   | IO | agent.api agent.filter agent.http agent.log agent.routing agent.snapshot agent.state agent.tls agent.variable
+            agent.filter   | IO | agent.http agent.object
+            agent.state    | IO | agent.api agent.http agent.object agent.variable
+            agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state
+            agent.routes   | IO | agent.api agent.filter agent.http agent.log agent.object agent.routing agent.snapshot agent.state agent.tls agent.variable
             agent.process  | IO | agent.config agent.log agent.routes agent.state agent.tls agent.variable
             """);
     }

@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiEvaluation;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import java.util.ArrayList;
@@ -30,13 +32,14 @@ final class EvalListCommand extends RemoteCommand {
         JsonNode evaluations = agent.read(
                 "/v1/evaluations?job=" + AgentClient.encoded(job) + "&status=" + AgentClient.encoded(status));
         List<List<String>> rows = new ArrayList<>();
-        evaluations.forEach(row -> rows.add(List.of(
-                id(row.path("ID").asText()),
-                row.path("JobID").asText(),
-                row.path("Priority").asText(),
-                row.path("TriggeredBy").asText(),
-                row.path("Status").asText(),
-                row.path("FailedTGAllocs").isEmpty() ? "yes" : "no")));
+        ApiJson.readList(evaluations, ApiEvaluation.class)
+                .forEach(row -> rows.add(List.of(
+                        id(row.stub().id()),
+                        row.stub().jobId(),
+                        Integer.toString(row.stub().priority()),
+                        row.stub().triggeredBy(),
+                        row.stub().status(),
+                        row.failures().isEmpty() ? "yes" : "no")));
         print(
                 root -> root.set("evaluations", evaluations),
                 text -> text.table(List.of("EVALUATION", "JOB", "PRIORITY", "CAUSE", "STATUS", "PLACED"), rows));

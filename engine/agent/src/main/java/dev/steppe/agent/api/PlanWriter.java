@@ -3,6 +3,8 @@ package dev.steppe.agent.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.PlacementFailure;
 import dev.steppe.api.DryRun;
 import dev.steppe.api.DryRun.Change;
 import dev.steppe.api.DryRun.GroupPlan;
@@ -58,7 +60,7 @@ public final class PlanWriter {
             desired(updates.putObject(group.group()), group.changes());
             group.placements().forEach(placement -> placement.preempted().forEach(id -> preempted(preempted, id)));
             if (group.failure() != null) {
-                EvaluationWriter.failure(failures, group.failure(), job);
+                failures.set(group.group(), ApiJson.tree(PlacementFailure.of(group.failure(), job, null)));
             }
             labels(diff, group);
         }

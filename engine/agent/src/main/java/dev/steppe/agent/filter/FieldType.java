@@ -1,27 +1,31 @@
 package dev.steppe.agent.filter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.steppe.agent.api.ApiSchemas;
+import dev.steppe.agent.object.ApiSchemas;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The type of a field that a filter names, taken from the schemas of the API.
  *
+ * @param named the schemas that {@code schema} may refer to
  * @param path of the field, without keys of maps and indexes of lists
  * @param schema without references; missing if the field may hold anything
  * @param isNullable whether the field has no zero value
  */
-record FieldType(String path, JsonNode schema, boolean isNullable) {
-    private static final JsonNode SCHEMAS = ApiSchemas.schemas();
+record FieldType(JsonNode named, String path, JsonNode schema, boolean isNullable) {
+    private static final Map<Object, FieldType> OF_ROWS = new ConcurrentHashMap<>();
     /** Paths of the fields that Nomad has, and that the schemas do not describe. */
     private static final Set<String> UNDESCRIBED = undescribed();
 
@@ -36,18 +40,27 @@ record FieldType(String path, JsonNode schema, boolean isNullable) {
         ANY
     }
 
-    /** The type of the schema {@code name}. */
-    static FieldType named(String name) {
-        return of(name, Objects.requireNonNull(SCHEMAS.get(name), name));
+    /** The type of the rows of a list. */
+    static FieldType ofRow(Object record) {
+        return OF_ROWS.computeIfAbsent(record, unused -> {
+            ApiSchemas schemas = new ApiSchemas();
+            JsonNode reference = schemas.of(record);
+            return of(schemas.named(), referredName(reference), reference);
+        });
     }
 
-    private static FieldType of(String path, JsonNode written) {
-        JsonNode schema = written.has("allOf") ? written.get("allOf").get(0) : written;
+    private static String referredName(JsonNode schema) {
         String reference = schema.path("$ref").asText();
-        String name = reference.substring(reference.lastIndexOf('/') + 1);
+        return reference.substring(reference.lastIndexOf('/') + 1);
+    }
+
+    private static FieldType of(JsonNode named, String path, JsonNode written) {
+        JsonNode schema = written.has("allOf") ? written.get("allOf").get(0) : written;
+        String name = referredName(schema);
         return new FieldType(
+                named,
                 name.equals("Job") ? name : path,
-                name.isEmpty() ? schema : SCHEMAS.path(name),
+                name.isEmpty() ? schema : named.path(name),
                 written.path("nullable").asBoolean());
     }
 
@@ -78,7 +91,7 @@ record FieldType(String path, JsonNode schema, boolean isNullable) {
 
     /** The type of the elements of a list, or of the values of a map. */
     FieldType element() {
-        return of(path, schema.path(kind() == Kind.LIST ? "items" : "additionalProperties"));
+        return of(named, path, schema.path(kind() == Kind.LIST ? "items" : "additionalProperties"));
     }
 
     /** The type of the indexes of a list, or of the keys of a map. */
@@ -86,8 +99,9 @@ record FieldType(String path, JsonNode schema, boolean isNullable) {
         return kind() == Kind.ANY
                 ? this
                 : new FieldType(
+                        named,
                         path,
-                        ApiSchemas.schema("string").put("type", kind() == Kind.LIST ? "integer" : "string"),
+                        JsonNodeFactory.instance.objectNode().put("type", kind() == Kind.LIST ? "integer" : "string"),
                         false);
     }
 
@@ -101,8 +115,8 @@ record FieldType(String path, JsonNode schema, boolean isNullable) {
             case LIST -> index(part) < 0 ? null : element();
             case OBJECT ->
                 schema.get("properties").has(part)
-                        ? of(childPath, schema.get("properties").get(part))
-                        : UNDESCRIBED.contains(childPath) ? of(childPath, MissingNode.getInstance()) : null;
+                        ? of(named, childPath, schema.get("properties").get(part))
+                        : UNDESCRIBED.contains(childPath) ? of(named, childPath, MissingNode.getInstance()) : null;
             default -> null;
         };
     }

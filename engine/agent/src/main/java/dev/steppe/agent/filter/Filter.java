@@ -15,6 +15,7 @@ import dev.steppe.agent.filter.FilterExpression.Not;
 import dev.steppe.agent.filter.FilterExpression.Operator;
 import dev.steppe.agent.filter.FilterExpression.Quantifier;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.budget.MeteredPattern;
 import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.NearestName;
@@ -34,7 +35,7 @@ import java.util.function.Supplier;
  * checked against the schema of the rows before any row is read, so a mistake is refused on an empty list too. Owned by
  * one thread.
  */
-public final class Filter implements Predicate<JsonNode> {
+public final class Filter implements Predicate<Object> {
     /** The steps that all rows of one request may take. */
     static final long STEPS_MAX = 1L << 27;
     /** The steps of reading a filter; most of them go into its patterns, which stay in memory. */
@@ -59,9 +60,9 @@ public final class Filter implements Predicate<JsonNode> {
     /** A selector whose type is known. Its value is missing if a key, an element or an object on its way is. */
     private record Selection(String written, FieldType type, Supplier<JsonNode> value) {}
 
-    private Filter(FilterExpression expression, String schema, WorkBudget budget) {
+    private Filter(FilterExpression expression, Object schema, WorkBudget budget) {
         this.budget = budget;
-        row = new Variable(FieldType.named(schema));
+        row = new Variable(FieldType.ofRow(schema));
         condition = condition(expression, Map.of());
     }
 
@@ -71,11 +72,11 @@ public final class Filter implements Predicate<JsonNode> {
      *
      * @param schema describes the rows
      */
-    public static Predicate<JsonNode> of(String expression, String schema) {
+    public static Predicate<Object> of(String expression, Object schema) {
         return of(expression, schema, new WorkBudget(STEPS_MAX));
     }
 
-    static Predicate<JsonNode> of(String expression, String schema, WorkBudget budget) {
+    static Predicate<Object> of(String expression, Object schema, WorkBudget budget) {
         try {
             return expression.isBlank() ? row -> true : new Filter(FilterParser.parse(expression), schema, budget);
         } catch (WorkBudget.Exhausted exhausted) {
@@ -98,8 +99,8 @@ public final class Filter implements Predicate<JsonNode> {
     }
 
     @Override
-    public boolean test(JsonNode value) {
-        row.value = value;
+    public boolean test(Object value) {
+        row.value = ApiJson.tree(value);
         try {
             return condition.getAsBoolean();
         } catch (WorkBudget.Exhausted exhausted) {

@@ -3,15 +3,12 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
-import dev.steppe.agent.api.EvaluationLinks;
 import dev.steppe.agent.api.EvaluationWriter;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.filter.Filter;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiEvaluation;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.JsonList;
@@ -45,20 +42,24 @@ final class EvaluationRoutes {
 
     static List<Route> routes() {
         return List.of(
-                Route.read("/v1/evaluations", "lists evaluations", "Evaluation[]", EvaluationRoutes::list)
+                Route.read("/v1/evaluations", "lists evaluations", ApiEvaluation[].class, EvaluationRoutes::list)
                         .shared()
                         .with("prefix", "job", "status", "filter", "per_page", "next_token", "reverse"),
                 Route.write(
                                 "DELETE",
                                 "/v1/evaluations",
                                 "deletes evaluations while planning is paused",
-                                "EvaluationsDeleted",
+                                ApiEvaluation.Deleted.class,
                                 EvaluationRoutes::delete)
                         .reading(Field.list("EvalIDs"), Field.text("Filter")),
-                Route.read("/v1/evaluations/count", "counts evaluations", "EvaluationCount", EvaluationRoutes::count)
+                Route.read(
+                                "/v1/evaluations/count",
+                                "counts evaluations",
+                                ApiEvaluation.Count.class,
+                                EvaluationRoutes::count)
                         .shared()
                         .with("prefix", "job", "status", "filter"),
-                Route.read("/v1/evaluation/{id}", "shows an evaluation", "Evaluation", EvaluationRoutes::show)
+                Route.read("/v1/evaluation/{id}", "shows an evaluation", ApiEvaluation.class, EvaluationRoutes::show)
                         .shared()
                         .with("related"),
                 Route.read(
@@ -94,7 +95,8 @@ final class EvaluationRoutes {
                 state,
                 () -> {
                     EvaluationWriter writer = new EvaluationWriter(state.rows());
-                    return Listing.<Evaluation>of("Evaluation", row -> Listing.place(row.id()), writer::evaluation)
+                    return Listing.<Evaluation>of(
+                                    ApiEvaluation.class, row -> Listing.place(row.id()), writer::evaluation)
                             .write(named(call, state).stream(), call.query());
                 },
                 Table.EVALUATIONS);
@@ -121,7 +123,7 @@ final class EvaluationRoutes {
         }
         if (!filter.isEmpty()) {
             EvaluationWriter writer = new EvaluationWriter(state.rows());
-            Predicate<JsonNode> selected = Filter.of(filter, "Evaluation");
+            Predicate<Object> selected = Filter.of(filter, ApiEvaluation.class);
             named(call, state).stream()
                     .filter(row -> !state.view().hasAllocationsOf(row) && selected.test(writer.evaluation(row)))
                     .limit(DELETED_MAX)
@@ -135,8 +137,7 @@ final class EvaluationRoutes {
     }
 
     private static Written deleted(int count, long index) {
-        return new Written(
-                index, JsonNodeFactory.instance.objectNode().put("Count", count).put("Index", index));
+        return new Written(index, new ApiEvaluation.Deleted(count, index));
     }
 
     private static Found count(Call call, RegionState state) {
@@ -144,11 +145,11 @@ final class EvaluationRoutes {
                 state,
                 () -> {
                     EvaluationWriter writer = new EvaluationWriter(state.rows());
-                    Predicate<JsonNode> filter = Filter.of(call.query().text("filter"), "Evaluation");
+                    Predicate<Object> filter = Filter.of(call.query().text("filter"), ApiEvaluation.class);
                     long count = named(call, state).stream()
                             .filter(row -> filter.test(writer.evaluation(row)))
                             .count();
-                    return JsonNodeFactory.instance.objectNode().put("Count", count);
+                    return new ApiEvaluation.Count(count);
                 },
                 Table.EVALUATIONS);
     }
@@ -158,18 +159,11 @@ final class EvaluationRoutes {
         if (row == null) {
             return Found.nothing(state, Table.EVALUATIONS, "eval not found");
         }
-        return Found.ofJob(row.job(), row.modifyIndex(), () -> {
-            EvaluationWriter writer = new EvaluationWriter(state.rows());
-            ObjectNode node = writer.withPlace(row);
-            if (call.query().flag("related")) {
-                ArrayNode related = node.putArray("RelatedEvals");
-                EvaluationLinks links = new EvaluationLinks(state.view(), row.job());
-                for (Evaluation other : links.relatedTo(row)) {
-                    related.add(writer.stub(other, links));
-                }
-            }
-            return node;
-        });
+        return Found.ofJob(
+                row.job(),
+                row.modifyIndex(),
+                () -> new EvaluationWriter(state.rows())
+                        .withPlace(row, call.query().flag("related")));
     }
 
     private static Found allocations(Call call, RegionState state) {
@@ -181,7 +175,7 @@ final class EvaluationRoutes {
                         .filter(row -> writer.evaluationOf(row) == evaluation.id())
                         .toList();
         if (evaluation == null || rows.isEmpty()) {
-            return Found.of(state, JsonNodeFactory.instance::arrayNode, Table.ALLOCATIONS);
+            return Found.of(state, List::of, Table.ALLOCATIONS);
         }
         long index = rows.stream().mapToLong(writer::modifyIndex).max().orElse(1);
         return Found.ofJob(

@@ -19,6 +19,7 @@ import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.state.Region;
@@ -207,7 +208,7 @@ final class EventStreams {
         for (long id : journal.evaluations()) {
             Evaluation row = view.evaluation(id);
             if (row != null && row.modifyIndex() > since) {
-                ObjectNode json = new EvaluationWriter(rows).evaluation(row);
+                ObjectNode json = (ObjectNode) ApiJson.tree(new EvaluationWriter(rows).evaluation(row));
                 events.add(ofJob(row.modifyIndex(), "Evaluation", "EvaluationUpdated", row.job(), json));
             }
         }

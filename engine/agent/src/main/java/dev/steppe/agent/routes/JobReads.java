@@ -231,12 +231,7 @@ final class JobReads {
 
     /** Rows of the job that the path names, newest first; an unknown job has none. */
     private static <T> Found rows(
-            Call call,
-            RegionState state,
-            Table table,
-            List<T> rows,
-            ToLongFunction<T> index,
-            Function<T, JsonNode> write) {
+            Call call, RegionState state, Table table, List<T> rows, ToLongFunction<T> index, Function<T, ?> write) {
         if (rows.isEmpty()) {
             return Found.of(state, JsonNodeFactory.instance::arrayNode, table);
         }
@@ -261,7 +256,7 @@ final class JobReads {
     private static Found evaluations(Call call, RegionState state) {
         EvaluationWriter writer = new EvaluationWriter(state.rows());
         List<Evaluation> rows = state.view().evaluationsOfJob(call.job());
-        return rows(call, state, Table.EVALUATIONS, rows, Evaluation::modifyIndex, writer::withPlace);
+        return rows(call, state, Table.EVALUATIONS, rows, Evaluation::modifyIndex, row -> writer.withPlace(row, false));
     }
 
     private static Found deployments(Call call, RegionState state) {

@@ -4,14 +4,13 @@ import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.OK;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.Found;
 import dev.steppe.base.OperatingFault;
@@ -23,7 +22,7 @@ import java.util.concurrent.CompletionException;
 /** Puts results into the form of an HTTP answer: JSON for objects, plain text for errors. */
 public final class Answers {
     private static final String JSON = "application/json";
-    private static final ObjectWriter COMPACT = new ObjectMapper().writer();
+    private static final ObjectWriter COMPACT = ApiJson.MAPPER.writer();
     private static final ObjectWriter PRETTY = COMPACT.withDefaultPrettyPrinter();
 
     private Answers() {}
@@ -43,7 +42,7 @@ public final class Answers {
                         found.status(),
                         Answer.TEXT,
                         headers,
-                        Content.of(body.json().asText()))
+                        Content.of(body.json().toString()))
                 : json(OK, body.json(), query, headers);
     }
 
@@ -53,12 +52,12 @@ public final class Answers {
         if (written.index() != 0) {
             headers.put("X-Nomad-Index", Long.toString(written.index()));
         }
-        JsonNode body = written.body();
+        Object body = written.body();
         if (!warnings.isEmpty()) {
             headers.put("X-Nomad-Warnings", String.join("; ", warnings));
-            if (body instanceof ObjectNode object && object.has("Warnings")) {
+            if (body != null && ApiJson.tree(body) instanceof ObjectNode object && object.has("Warnings")) {
                 String all = object.path("Warnings").asText() + "\n" + String.join("\n", warnings);
-                object.put("Warnings", all.strip());
+                body = object.put("Warnings", all.strip());
             }
         }
         return body == null
@@ -66,7 +65,7 @@ public final class Answers {
                 : json(written.status(), body, query, headers);
     }
 
-    public static Answer json(int status, JsonNode body, Query query, Map<String, String> headers) {
+    public static Answer json(int status, Object body, Query query, Map<String, String> headers) {
         return new Answer(status, JSON, headers, Content.of(jsonBytes(body, isPretty(query))));
     }
 
@@ -74,11 +73,11 @@ public final class Answers {
         return query.has("pretty") && !query.text("pretty").equals("0");
     }
 
-    public static byte[] jsonBytes(JsonNode body, boolean isPretty) {
+    public static byte[] jsonBytes(Object body, boolean isPretty) {
         try {
             return (isPretty ? PRETTY : COMPACT).writeValueAsBytes(body);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of plain values cannot be written", e);
+            throw new IllegalStateException("an object of the API cannot be written", e);
         }
     }
 

@@ -30,7 +30,7 @@ public final class JsonList {
     }
 
     /** The rows of a route that has no pages; refuses them if they do not fit. */
-    public static JsonNode of(Stream<? extends JsonNode> rows, Query query) {
+    public static JsonNode of(Stream<?> rows, Query query) {
         JsonList list = new JsonList(query, MAX_BYTES);
         rows.forEachOrdered(row -> {
             if (!list.offer(row)) {
@@ -41,7 +41,7 @@ public final class JsonList {
     }
 
     /** Adds the row unless the list is full; the first one always fits. */
-    boolean offer(JsonNode row) {
+    boolean offer(Object row) {
         byte[] text = Answers.jsonBytes(row, isPretty);
         if (!rows.isEmpty() && bytes + text.length > maxBytes) {
             return false;

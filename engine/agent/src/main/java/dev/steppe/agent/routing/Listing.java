@@ -1,6 +1,5 @@
 package dev.steppe.agent.routing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.filter.Filter;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.state.Found;
@@ -21,10 +20,9 @@ import java.util.stream.Stream;
  * @param row writes the row of the list
  * @param whole writes everything that a filter can refer to
  */
-public record Listing<T>(
-        String schema, Function<T, String> place, Function<T, JsonNode> row, Function<T, JsonNode> whole) {
+public record Listing<T>(Object schema, Function<T, String> place, Function<T, ?> row, Function<T, ?> whole) {
     /** Whose row is also all that a filter can refer to. */
-    public static <T> Listing<T> of(String schema, Function<T, String> place, Function<T, JsonNode> row) {
+    public static <T> Listing<T> of(Object schema, Function<T, String> place, Function<T, ?> row) {
         return new Listing<>(schema, place, row, row);
     }
 
@@ -44,7 +42,7 @@ public record Listing<T>(
     /** A page ends early at {@code maxBytes}. A request without pages is refused then: it expects every row. */
     Found.Body write(Stream<T> rows, Query query, long maxBytes) {
         String filter = query.text("filter");
-        Predicate<JsonNode> wanted = Filter.of(filter, schema);
+        Predicate<Object> wanted = Filter.of(filter, schema);
         long perPage =
                 query.number("per_page", Long.MAX_VALUE, "Expect a number for `per_page` query string parameter");
         perPage = perPage == 0 ? Long.MAX_VALUE : perPage;

@@ -1,30 +1,24 @@
 package dev.steppe.agent.routing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.agent.api.ApiSchemas;
+import dev.steppe.agent.object.ApiSchemas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * The OpenAPI document of the API, made of the table of routes. The schemas of the objects stand in a resource, and
- * tests hold every answer against them.
- */
+/** The OpenAPI document of the API, made of the table of routes and the records that they return. */
 public final class OpenApi {
     private static final List<String> OF_READS = List.of("index", "wait", "stale");
 
     private final List<Route> routes;
-    private final JsonNode schemas;
 
     /** The document of {@code routes} and of its own one. */
     public OpenApi(List<Route> routes) {
         List<Route> all = new ArrayList<>(routes);
         all.add(route());
         this.routes = List.copyOf(all);
-        schemas = ApiSchemas.schemas();
     }
 
     /** Serves the document. */
@@ -39,16 +33,17 @@ public final class OpenApi {
                 .put("title", "Steppe")
                 .put("version", "1")
                 .put("description", "A part of Nomad's HTTP API. Every PUT may also be sent as POST.");
+        ApiSchemas schemas = new ApiSchemas();
         ObjectNode paths = root.putObject("paths");
         for (Route route : routes) {
             ObjectNode path = paths.withObjectProperty(route.path());
-            path.set(route.method().toLowerCase(Locale.ROOT), operation(route));
+            path.set(route.method().toLowerCase(Locale.ROOT), operation(route, schemas));
         }
-        root.putObject("components").set("schemas", schemas);
+        root.putObject("components").set("schemas", schemas.named());
         return root;
     }
 
-    private static ObjectNode operation(Route route) {
+    private static ObjectNode operation(Route route, ApiSchemas schemas) {
         ObjectNode operation = JsonNodeFactory.instance.objectNode();
         operation.put("summary", route.summary());
         ArrayNode parameters = operation.putArray("parameters");
@@ -72,8 +67,8 @@ public final class OpenApi {
         }
         ObjectNode responses = operation.putObject("responses");
         ObjectNode done = responses.putObject("200").put("description", "done");
-        if (!route.result().isEmpty()) {
-            done.putObject("content").putObject("application/json").set("schema", ApiSchemas.schema(route.result()));
+        if (!route.result().equals("") && route.result() != void.class) {
+            done.putObject("content").putObject("application/json").set("schema", schemas.of(route.result()));
         }
         responses.putObject("default").put("description", "refused; the text says why");
         return operation;

@@ -2,7 +2,6 @@ package dev.steppe.agent.routing;
 
 import static dev.steppe.agent.http.HttpStatus.OK;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
@@ -23,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param path with parameters in braces, such as {@code /v1/job/{job}/plan}
  * @param summary one clause for the documentation
  * @param inputs the parameters of the query and the fields of the body that it reads; any other is rejected
- * @param result schema of the answer; ends with {@code []} if it is a list, empty if it has no body
+ * @param result the class of the response: an array class for a list, {@code void.class} if it has no body
  * @param endpoint computes the answer
  */
-public record Route(String method, String path, String summary, Inputs inputs, String result, Endpoint endpoint) {
+public record Route(String method, String path, String summary, Inputs inputs, Object result, Endpoint endpoint) {
     /** A route that reads {@code parameters} of the query, and no body. */
     public Route(
-            String method, String path, String summary, List<String> parameters, String result, Endpoint endpoint) {
+            String method, String path, String summary, List<String> parameters, Object result, Endpoint endpoint) {
         this(method, path, summary, Inputs.NONE.withParameters(parameters), result, endpoint);
     }
 
@@ -44,7 +43,7 @@ public record Route(String method, String path, String summary, Inputs inputs, S
     public record Read(BiFunction<Call, RegionState, Found> read, Set<Table> tables) implements Endpoint {}
 
     /** Answers at once, about the server rather than the state. */
-    public record Report(Function<Call, JsonNode> report) implements Endpoint {}
+    public record Report(Function<Call, ?> report) implements Endpoint {}
 
     /** Answers at once, in another form than JSON or with another status than 200. */
     public record Whole(Function<Call, HttpServer.Answer> answer) implements Endpoint {}
@@ -74,22 +73,22 @@ public record Route(String method, String path, String summary, Inputs inputs, S
      * @param index the log entry; 0 if the change is not in the log
      * @param body null = none
      */
-    public record Written(int status, long index, @Nullable JsonNode body) {
-        public Written(long index, @Nullable JsonNode body) {
+    public record Written(int status, long index, @Nullable Object body) {
+        public Written(long index, @Nullable Object body) {
             this(OK, index, body);
         }
     }
 
-    public static Route read(String path, String summary, String result, BiFunction<Call, RegionState, Found> read) {
+    public static Route read(String path, String summary, Object result, BiFunction<Call, RegionState, Found> read) {
         return new Route("GET", path, summary, List.of(), result, new Read(read, Set.of()));
     }
 
-    public static Route report(String path, String summary, String result, Function<Call, JsonNode> report) {
+    public static Route report(String path, String summary, Object result, Function<Call, ?> report) {
         return new Route("GET", path, summary, List.of(), result, new Report(report));
     }
 
     public static Route write(
-            String method, String path, String summary, String result, Function<Call, CompletionStage<Written>> write) {
+            String method, String path, String summary, Object result, Function<Call, CompletionStage<Written>> write) {
         return new Route(method, path, summary, List.of(), result, new Write(write));
     }
 

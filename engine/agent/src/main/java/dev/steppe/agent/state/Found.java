@@ -5,7 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.model.job.JobKey;
 import java.util.EnumSet;
@@ -30,7 +30,7 @@ public record Found(
         @Nullable Remote remote) {
 
     /** A result; {@code nextToken} is where the next page of a list begins, empty if there is none. */
-    public record Body(JsonNode json, String nextToken) {}
+    public record Body(Object json, String nextToken) {}
 
     /** The member {@code name} of the result stands at {@code path} of the agent at {@code address}. */
     public record Remote(String name, String address, String path) {}
@@ -61,33 +61,29 @@ public record Found(
     }
 
     /** An object that depends on these tables. */
-    public static Found of(RegionState state, Supplier<JsonNode> body, Table first, Table... others) {
+    public static Found of(RegionState state, Supplier<?> body, Table first, Table... others) {
         return list(state, () -> new Body(body.get(), ""), first, others);
     }
 
     /** An object that belongs to a job, and changed last at {@code index}. */
-    public static Found ofJob(JobKey job, long index, Supplier<JsonNode> body) {
+    public static Found ofJob(JobKey job, long index, Supplier<?> body) {
         return new Found(OK, Math.max(1, index), new OfJob(job), () -> new Body(body.get(), ""));
     }
 
     /** An object that belongs to a node, and changed last at {@code index}. */
-    public static Found ofNode(String nodeId, long index, Supplier<JsonNode> body) {
+    public static Found ofNode(String nodeId, long index, Supplier<?> body) {
         return new Found(OK, Math.max(1, index), new OfNode(nodeId), () -> new Body(body.get(), ""));
     }
 
     /** An object that is stored under a key, and changed last at {@code index}. */
-    public static Found ofKey(String key, long index, Supplier<JsonNode> body) {
+    public static Found ofKey(String key, long index, Supplier<?> body) {
         return new Found(OK, Math.max(1, index), new OfKey(key), () -> new Body(body.get(), ""));
     }
 
     /** Nothing; it may appear in {@code table}. */
     public static Found nothing(RegionState state, Table table, String sentence) {
         Set<Table> tables = EnumSet.of(table);
-        return new Found(
-                NOT_FOUND,
-                state.changes().of(tables),
-                new Tables(tables),
-                () -> new Body(TextNode.valueOf(sentence), ""));
+        return new Found(NOT_FOUND, state.changes().of(tables), new Tables(tables), () -> new Body(sentence, ""));
     }
 
     /** The same, of which another agent knows a member better. */
@@ -99,7 +95,9 @@ public record Found(
     public Found with(String name, JsonNode value) {
         return new Found(status, index, interest, () -> {
             Body own = body.get();
-            return own.json() instanceof ObjectNode object ? new Body(object.set(name, value), own.nextToken()) : own;
+            return ApiJson.tree(own.json()) instanceof ObjectNode object
+                    ? new Body(object.set(name, value), own.nextToken())
+                    : own;
         });
     }
 

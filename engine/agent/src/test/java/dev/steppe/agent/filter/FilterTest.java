@@ -27,7 +27,7 @@ final class FilterTest {
             """;
 
     private static String selected(String expression) throws IOException {
-        Predicate<JsonNode> filter;
+        Predicate<Object> filter;
         try {
             filter = Filter.of(expression, "Job");
         } catch (RequestRefused refusal) { // Before any row is read, so also on an empty list.

@@ -23,7 +23,7 @@ final class ListingTest {
         return JsonNodeFactory.instance.objectNode().put("Name", name);
     }
 
-    private static String text(JsonNode json, boolean isPretty) {
+    private static String text(Object json, boolean isPretty) {
         return new String(Answers.jsonBytes(json, isPretty), StandardCharsets.UTF_8);
     }
 
