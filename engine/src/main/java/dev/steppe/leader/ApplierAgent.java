@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * many of them in one log entry. When it is at its limit, plans wait in its queues; a full queue is back-pressure for
  * its planner.
  */
-public final class ApplierAgent implements WakeableAgent {
+final class ApplierAgent implements WakeableAgent {
     private static final int OPEN_MAX = 64;
     private static final int DRAIN_MAX = 256;
 
@@ -55,12 +55,6 @@ public final class ApplierAgent implements WakeableAgent {
     /** An answer that was not delivered yet, because the planner's mailbox was full. */
     private record Undelivered(PlanSubmitted submitted, PlanAnswer answer) {}
 
-    /** An applier that numbers the plans of each term from 1. */
-    public ApplierAgent(
-            RaftServer<CommandOutcome> raft, Published<StateView> published, ApplierConfig config, ServerWatch watch) {
-        this(raft, published, config, watch, () -> 0);
-    }
-
     /**
      * An applier that leads in no term yet.
      *
@@ -68,7 +62,7 @@ public final class ApplierAgent implements WakeableAgent {
      * @param entropy chooses where the sequence numbers of each term begin. A region that is restored or begins anew
      *     repeats terms, and must not repeat the ids of allocations that clients may still run
      */
-    public ApplierAgent(
+    ApplierAgent(
             RaftServer<CommandOutcome> raft,
             Published<StateView> published,
             ApplierConfig config,
@@ -104,7 +98,7 @@ public final class ApplierAgent implements WakeableAgent {
     }
 
     /** This server leads in {@code newTerm}, or follows. Any thread; false if the mailbox is full. */
-    public boolean changeTerm(long newTerm) {
+    boolean changeTerm(long newTerm) {
         return inbox.offer(new ApplierMessage.TermChanged(newTerm));
     }
 

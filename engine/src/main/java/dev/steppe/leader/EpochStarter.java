@@ -9,7 +9,7 @@ import org.agrona.concurrent.EpochClock;
  * Begins an {@linkplain dev.steppe.model.time.Epoch epoch} when this server starts to lead, and when its wall clock has
  * moved against log time. Owned by the leader agent.
  */
-public final class EpochStarter {
+final class EpochStarter {
     /** Bounds the epochs that a wall clock which keeps jumping adds to the state. */
     private static final long CHECK_EVERY_MS = 60_000;
 
@@ -23,7 +23,7 @@ public final class EpochStarter {
     private long nextCheckMs;
 
     /** Takes the salts of epochs from {@code entropy}. */
-    public EpochStarter(Proposals proposals, EpochClock wallClock, Entropy entropy) {
+    EpochStarter(Proposals proposals, EpochClock wallClock, Entropy entropy) {
         this.proposals = proposals;
         this.wallClock = wallClock;
         this.entropy = entropy;

@@ -96,7 +96,7 @@ public final class FederationTasks {
     private record Submission(long requestId, Consumer<Answer> answered) {}
 
     /** Needs {@link #connect} before use; the leader agent owns every argument. */
-    public FederationTasks(
+    FederationTasks(
             String region,
             RaftServer<CommandOutcome> raft,
             FederationState state,
@@ -113,7 +113,7 @@ public final class FederationTasks {
     }
 
     /** Sets the connections and the rollout watcher; null for none. Call before the first duty cycle. */
-    public void connect(@Nullable RegionLinks newLinks, @Nullable WatcherAgent newWatcher) {
+    void connect(@Nullable RegionLinks newLinks, @Nullable WatcherAgent newWatcher) {
         links = newLinks;
         watcher = newWatcher;
     }

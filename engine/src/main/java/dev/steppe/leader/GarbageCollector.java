@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * one bounded command at a time and waits until a view shows it, so that a long backlog never fills the log. A new
  * leader starts an unfinished pass again: collected rows are gone, and a pass has no other state.
  */
-public final class GarbageCollector {
+final class GarbageCollector {
     /** Rows scanned in one duty cycle. */
     static final int LOOKS_MAX_COUNT = 512;
     /** Rows of one command. */
@@ -89,7 +89,7 @@ public final class GarbageCollector {
     }
 
     /** A collector that does not lead yet. */
-    public GarbageCollector(Retention retention) {
+    GarbageCollector(Retention retention) {
         this.retention = retention;
     }
 

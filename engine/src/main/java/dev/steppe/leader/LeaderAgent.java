@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
+import dev.steppe.base.Entropy;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -21,6 +22,7 @@ import dev.steppe.runtime.WakeupSignal;
 import dev.steppe.state.StateView;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +73,7 @@ public final class LeaderAgent implements WakeableAgent {
     private long markMs;
 
     /** The parts of the agent, which owns all of them from now on; {@code inbox} and {@code views} raise the signal. */
-    public record Parts(
+    record Parts(
             RaftServer<CommandOutcome> raft,
             WakeupSignal signal,
             Mailbox<LeaderMessage.Internal> inbox,
@@ -83,7 +85,7 @@ public final class LeaderAgent implements WakeableAgent {
             RequestHandler handler) {}
 
     /** An agent that follows until it receives {@link LeaderMessage.Lead}. */
-    public LeaderAgent(Parts parts) {
+    LeaderAgent(Parts parts) {
         raft = parts.raft();
         inbox = parts.inbox();
         signal = parts.signal();
@@ -113,9 +115,9 @@ public final class LeaderAgent implements WakeableAgent {
         variables = new VariableRequests(reader, inbox);
     }
 
-    /** Sets who begins epochs; without, the state keeps no wall-clock times. Call it before the agent runs. */
-    public void connect(EpochStarter starter) {
-        epochs = starter;
+    /** Lets this server begin epochs, which give the state wall-clock times. Call it before the agent runs. */
+    public void beginEpochs(EpochClock wallClock, Entropy entropy) {
+        epochs = new EpochStarter(proposals, wallClock, entropy);
     }
 
     /** Sets how the region reserves nodes if it has no such setting yet. Call it before the agent runs. */

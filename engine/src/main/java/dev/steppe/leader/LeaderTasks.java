@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The tasks of a leader within its own region: leases evaluations to planners and concludes them, watches deployments
  * and nodes, and drains nodes. Owned by the leader agent; does nothing while this server does not lead.
  */
-public final class LeaderTasks {
+final class LeaderTasks {
     /** Conclusions, or new evaluations, in one entry. */
     private static final int ROWS_MAX = 256;
     /** An entry takes no further conclusion once it has this many placement failures. */
@@ -48,7 +48,7 @@ public final class LeaderTasks {
     private long nowMs;
 
     /** {@code heartbeats}: null if nodes never time out. */
-    public LeaderTasks(
+    LeaderTasks(
             Proposals proposals,
             DeploymentWatcher deployments,
             @Nullable HeartbeatMonitor heartbeats,

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 
 /** Runs the {@link PeriodicDispatcher} by the wall clock, and logs skipped jobs. Owned by the leader agent. */
-public final class PeriodicJobs {
+final class PeriodicJobs {
     private static final System.Logger LOG = System.getLogger("dev.steppe");
 
     private final PeriodicDispatcher dispatcher = new PeriodicDispatcher();
@@ -21,7 +21,7 @@ public final class PeriodicJobs {
     private volatile SortedMap<JobKey, String> skipped = Collections.emptySortedMap();
 
     /** Reads the time from {@code wallClock}. */
-    public PeriodicJobs(EpochClock wallClock) {
+    PeriodicJobs(EpochClock wallClock) {
         this.wallClock = wallClock;
     }
 

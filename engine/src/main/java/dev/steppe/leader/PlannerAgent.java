@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * each plan to the applier, and concludes the evaluation when the plan is committed. Meanwhile it plans the next lease,
  * on top of its plans in flight. It never blocks: each duty cycle makes at most one step.
  */
-public final class PlannerAgent implements WakeableAgent {
+final class PlannerAgent implements WakeableAgent {
     /** Leases that a planner holds at a time; one commit takes as long as many small plans. */
     static final int LEASES_MAX = 256;
 
@@ -90,7 +90,7 @@ public final class PlannerAgent implements WakeableAgent {
      * Planner {@code number} (0 and up) of its server; {@code leaderSignal} wakes the leader agent for the progress of
      * leases, and {@code watch} receives that of plans. Create it before {@code applier} runs.
      */
-    public PlannerAgent(
+    PlannerAgent(
             int number,
             Planner planner,
             Published<StateView> published,

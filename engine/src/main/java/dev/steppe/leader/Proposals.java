@@ -16,7 +16,7 @@ import org.agrona.ExpandableArrayBuffer;
  * flight; further ones wait here in order, and {@link #isFull()} is back-pressure for the agent. Owned by that agent;
  * outcomes arrive through its mailbox.
  */
-public final class Proposals {
+final class Proposals {
     /**
      * Ignores the outcome: the journal of the next view shows the effect. A lost proposal is not repeated here: leases
      * expire, the watchers propose again, and a new leader starts from the view.
@@ -59,7 +59,7 @@ public final class Proposals {
     private record Waiting(Command command, OutcomeHandler handler) {}
 
     /** {@code ownerMailbox} needs capacity for {@code openMax} messages besides all others of its owner. */
-    public Proposals(RaftServer<CommandOutcome> raft, Mailbox<? super ProposalOutcome> ownerMailbox, int openMax) {
+    Proposals(RaftServer<CommandOutcome> raft, Mailbox<? super ProposalOutcome> ownerMailbox, int openMax) {
         this.raft = raft;
         this.ownerMailbox = ownerMailbox;
         this.openMax = openMax;

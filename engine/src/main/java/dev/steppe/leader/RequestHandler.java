@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Handles the requests of clients and embedders: turns them into commands, or answers them from the newest view. Owned
  * by the leader agent; only called while this server leads.
  */
-public final class RequestHandler {
+final class RequestHandler {
     /** The copy of a job for a region also has what restores the submission. */
     private static final int STAGED_JOB_COPIES = 3;
     /** For the fields of a command besides its job and source. */
@@ -48,7 +48,7 @@ public final class RequestHandler {
     private final SubmissionQueue submissions;
 
     /** Handles the requests of {@code region}; the same agent owns every argument but the pending registrations. */
-    public RequestHandler(
+    RequestHandler(
             String region,
             RequestValidator rules,
             Proposals proposals,

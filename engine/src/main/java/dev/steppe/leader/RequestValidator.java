@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * command that cannot be decoded would stop every replica; so each command is encoded and decoded here first. Owned by
  * the leader agent.
  */
-public final class RequestValidator {
+final class RequestValidator {
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(4_096);
     private final ValidJobs valid = new ValidJobs();
@@ -27,7 +27,7 @@ public final class RequestValidator {
     private int checkedBytes;
 
     /** {@code maxEntryBytes}: longest command that the log accepts. */
-    public RequestValidator(int maxEntryBytes) {
+    RequestValidator(int maxEntryBytes) {
         this.maxEntryBytes = maxEntryBytes;
     }
 
@@ -70,7 +70,7 @@ public final class RequestValidator {
      */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester")
-    public static String notRegistered(List<String> nodeIds) {
+    static String notRegistered(List<String> nodeIds) {
         return CommandRules.notRegistered(nodeIds).message();
     }
 

@@ -15,14 +15,14 @@ import java.util.function.Consumer;
  * <p>Access modes: {@code missed} is set after the dropped view was published, and taken by get-and-set before the
  * newest view is read, so that the view read is never older than the dropped one.
  */
-public final class ViewSink implements Consumer<StateView> {
+final class ViewSink implements Consumer<StateView> {
     private final Published<StateView> published;
     private final Mailbox<StateView> views;
     private final Consumer<StateView> listener;
     private final AtomicBoolean missed = new AtomicBoolean();
 
     /** {@code viewsMax}: capacity of the leader agent's queue, which raises {@code signal}. */
-    public ViewSink(Published<StateView> published, int viewsMax, WakeupSignal signal, Consumer<StateView> listener) {
+    ViewSink(Published<StateView> published, int viewsMax, WakeupSignal signal, Consumer<StateView> listener) {
         this.published = published;
         this.views = new Mailbox<>(viewsMax, signal);
         this.listener = listener;

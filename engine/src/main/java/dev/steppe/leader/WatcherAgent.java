@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * Runs the rollout watcher plugin on an agent of its own, so that a slow plugin delays nothing else. A plugin that
  * throws is called no more, and {@link #failure()} reports it; the next {@link WatcherMessage.Start} creates a new one.
  */
-public final class WatcherAgent implements WakeableAgent {
+final class WatcherAgent implements WakeableAgent {
     private static final int DRAIN_MAX = 64;
     /** A deadline that is this close is awaited by polling. */
     private static final long NEAR_MS = 50;
@@ -44,27 +44,15 @@ public final class WatcherAgent implements WakeableAgent {
     private volatile Failure failure = new Failure(0, "");
 
     /**
-     * What the agent runs.
-     *
-     * @param first the first plugin
-     * @param factory creates one after a failure
-     * @param takesCommands whether the plugin knows {@link RolloutEvent.Commanded}
      * @param regions all federated regions
+     * @param intents passes an intent to the leader agent; false if its mailbox is full. Called on this agent
      */
-    public record Plugin(
-            RolloutWatcher first, Supplier<RolloutWatcher> factory, boolean takesCommands, List<String> regions) {
-        /** Takes an ordered copy. */
-        public Plugin {
-            regions = List.copyOf(regions);
-        }
-    }
-
-    /** {@code intents} passes an intent to the leader agent; false if its mailbox is full. Called on this agent. */
-    public WatcherAgent(Plugin plugin, RaftServer<?> raft, Predicate<RolloutIntent> intents) {
+    WatcherAgent(
+            AgentWiring.Plugin plugin, List<String> regions, RaftServer<?> raft, Predicate<RolloutIntent> intents) {
         watcher = plugin.first();
-        factory = plugin.factory();
-        takesCommands = plugin.takesCommands();
-        regions = plugin.regions();
+        factory = plugin.replacement();
+        takesCommands = plugin.spiVersion() > 0;
+        this.regions = List.copyOf(regions);
         this.raft = raft;
         this.intents = intents;
     }

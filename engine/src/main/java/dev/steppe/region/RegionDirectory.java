@@ -36,11 +36,12 @@ public final class RegionDirectory {
     }
 
     /** The own region. */
-    String own() {
+    public String own() {
         return own;
     }
 
-    int ownMemberId() {
+    /** The member id of this server. */
+    public int ownMemberId() {
         return ownMemberId;
     }
 

@@ -99,7 +99,7 @@ final class PlanningTermTest {
         term = raft.status().term();
         assertTrue(term >= 2, "a second leadership");
         proposals = new Proposals(raft, inbox, 64);
-        applier = new ApplierAgent(raft, published, ApplierConfig.DEFAULT, ServerWatch.NONE);
+        applier = new ApplierAgent(raft, published, ApplierConfig.DEFAULT, ServerWatch.NONE, () -> 0);
         tasks = new LeaderTasks(
                 proposals,
                 new DeploymentWatcher(true),
@@ -587,7 +587,7 @@ final class PlanningTermTest {
     @Test
     void closesANodeOnWhichPlansFail() {
         ApplierConfig.Closing atOnce = new ApplierConfig.Closing(1, 60_000);
-        applier = new ApplierAgent(raft, published, ApplierConfig.DEFAULT.with(atOnce), ServerWatch.NONE);
+        applier = new ApplierAgent(raft, published, ApplierConfig.DEFAULT.with(atOnce), ServerWatch.NONE, () -> 0);
         assertTrue(applier.changeTerm(term));
         Plan plan = planOf(FIRST);
         write(new Command.SetNodeStatus(List.of("n1"), NodeStatus.INITIALIZING));

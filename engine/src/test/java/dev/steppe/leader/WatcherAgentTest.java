@@ -70,7 +70,8 @@ final class WatcherAgentTest {
     @Test
     void replacesAPluginThatThrewAtTheNextStart() {
         WatcherAgent agent = new WatcherAgent(
-                new WatcherAgent.Plugin(new Fragile(), Fragile::new, true, List.of("east", "west")),
+                new AgentWiring.Plugin(new Fragile(), Fragile::new, 1),
+                List.of("east", "west"),
                 clock(),
                 intent -> true);
         agent.post(new WatcherMessage.Start("east", 3));

@@ -3,6 +3,7 @@ package dev.steppe.oracle;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.applier.PlanCommitter;
 import dev.steppe.archive.Archive;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
@@ -77,7 +78,7 @@ final class CollectionSilenceTest {
         for (int seed = 1; seed <= 20; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             RegionHistory region = new RegionHistory(random);
-            PlanCommitter queue = new PlanCommitter(region);
+            PlanCommitter queue = region.newCommitter();
             Planner planner = new Planner(PlannerConfig.DEFAULT);
             for (int step = 0; step < STEPS; step++) {
                 region.disturb();
@@ -95,7 +96,7 @@ final class CollectionSilenceTest {
                         "seed " + seed + " step " + step);
                 Plan plan = attempt.plan();
                 if (plan != null) {
-                    queue.commit(plan);
+                    queue.commit(plan, region::apply);
                 }
                 region.apply(conclusion(evaluation, attempt));
             }
@@ -138,7 +139,7 @@ final class CollectionSilenceTest {
         List<Object> said = said(attempt, region.view());
         Plan plan = attempt.plan();
         if (plan != null) {
-            new PlanCommitter(region).commit(plan);
+            region.newCommitter().commit(plan, region::apply);
         }
         region.apply(conclusion(evaluation, attempt));
         return said;
@@ -166,7 +167,7 @@ final class CollectionSilenceTest {
     private void live(long seed) throws OperatingFault {
         SplittableRandom random = new SplittableRandom(seed);
         RegionHistory region = new RegionHistory(random);
-        PlanCommitter queue = new PlanCommitter(region);
+        PlanCommitter queue = region.newCommitter();
         for (int step = 0; step < STEPS; step++) {
             region.disturb();
             Evaluation evaluation = region.due();
@@ -178,7 +179,7 @@ final class CollectionSilenceTest {
             answerCount++;
             Plan plan = attempt.plan();
             if (plan != null) {
-                queue.commit(plan);
+                queue.commit(plan, region::apply);
             }
             region.apply(conclusion(evaluation, attempt));
         }

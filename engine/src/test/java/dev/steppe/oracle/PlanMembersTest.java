@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.applier.PlanCommitter;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.placement.Evaluation;
@@ -136,7 +137,7 @@ final class PlanMembersTest {
     private void live(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         RegionHistory region = new RegionHistory(random);
-        PlanCommitter queue = new PlanCommitter(region);
+        PlanCommitter queue = region.newCommitter();
         Planner planner = new Planner(PlannerConfig.DEFAULT);
         for (int step = 0; step < STEPS; step++) {
             region.disturb();
@@ -149,7 +150,7 @@ final class PlanMembersTest {
                 if (!wrong.isEmpty()) {
                     offer(wrong.get(random.nextInt(wrong.size())), region, queue);
                 }
-                queue.commit(plan);
+                queue.commit(plan, region::apply);
             }
             region.apply(new Command.ConcludeEvaluations(
                     RegionHistory.TERM,
@@ -177,7 +178,7 @@ final class PlanMembersTest {
     /** Applier and apply say no, each by itself, and nothing changes. */
     private static void offer(Plan wrong, RegionHistory region, PlanCommitter queue) {
         long stateHash = region.view().stateHash();
-        assertInstanceOf(PlanAnswer.Refused.class, queue.commit(wrong), wrong::toString);
+        assertInstanceOf(PlanAnswer.Refused.class, queue.commit(wrong, region::apply), wrong::toString);
         CommandOutcome outcome = region.apply(new Command.CommitPlans(
                 RegionHistory.TERM, List.of(new Command.CommitPlans.Numbered(LAST_SEQUENCE, wrong))));
         CommandOutcome.PlanOutcome judged =

@@ -3,6 +3,7 @@ package dev.steppe.oracle;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.applier.PlanCommitter;
 import dev.steppe.command.Command;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
@@ -74,7 +75,7 @@ final class PlansHoldTest {
     static long live(long seed, SortedMap<String, List<Long>> trouble) {
         SplittableRandom random = new SplittableRandom(seed);
         RegionHistory region = new RegionHistory(random);
-        PlanCommitter queue = new PlanCommitter(region);
+        PlanCommitter queue = region.newCommitter();
         Planner planner = new Planner(PlannerConfig.DEFAULT);
         long plans = 0;
         for (int step = 0; step < STEPS; step++) {
@@ -91,7 +92,7 @@ final class PlansHoldTest {
                         .check(attempt, view.job(evaluation.job()));
                 if (plan != null) {
                     plans++;
-                    PlanAnswer answer = queue.commit(plan);
+                    PlanAnswer answer = queue.commit(plan, region::apply);
                     if (!(answer instanceof PlanAnswer.Committed)) {
                         String kind = view.job(plan.job()) == null
                                 ? "purged"

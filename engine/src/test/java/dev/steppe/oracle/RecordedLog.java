@@ -1,5 +1,6 @@
 package dev.steppe.oracle;
 
+import dev.steppe.applier.PlanCommitter;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
@@ -142,7 +143,7 @@ final class RecordedLog {
     private static RegionHistory record(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         RegionHistory region = new RegionHistory(random);
-        PlanCommitter queue = new PlanCommitter(region);
+        PlanCommitter queue = region.newCommitter();
         long sequence = 1L << 20;
         for (int step = 0; step < STEPS; step++) {
             region.disturb();
@@ -159,9 +160,9 @@ final class RecordedLog {
                 region.apply(new Command.CommitPlans(
                         RegionHistory.TERM,
                         List.of(new Command.CommitPlans.Numbered(++sequence, elsewhere(plan, region, random)))));
-                queue = new PlanCommitter(region);
+                queue = region.newCommitter();
             } else if (plan != null && sequence == 1L << 20) {
-                queue.commit(plan);
+                queue.commit(plan, region::apply);
             } else if (plan != null) {
                 region.apply(new Command.CommitPlans(
                         RegionHistory.TERM, List.of(new Command.CommitPlans.Numbered(++sequence, plan))));

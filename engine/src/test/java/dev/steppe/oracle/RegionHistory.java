@@ -1,5 +1,6 @@
 package dev.steppe.oracle;
 
+import dev.steppe.applier.PlanCommitter;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
@@ -277,5 +278,10 @@ final class RegionHistory {
             throw new AssertionError("no evaluation " + id);
         }
         return row;
+    }
+
+    /** The applier of a new leader. */
+    PlanCommitter newCommitter() {
+        return new PlanCommitter(this::view, TERM);
     }
 }

@@ -1,10 +1,7 @@
 package dev.steppe.place;
 
-import dev.steppe.applier.ApplierConfig;
-import dev.steppe.applier.ApplierOutput;
 import dev.steppe.applier.PlanAnswer;
-import dev.steppe.applier.PlanApplier;
-import dev.steppe.base.Invariant;
+import dev.steppe.applier.PlanCommitter;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
@@ -21,23 +18,19 @@ import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A region in memory that begins with the rows of a {@link World}. The applier and the state machine of the engine
  * commit the plan, so that the state afterwards is that of a real region. Log time stands still. Owned by one thread.
  */
-final class ScratchRegion implements ApplierOutput {
+final class ScratchRegion {
     private static final long TERM = 2; // The ids of the world's allocations are of term 1.
 
     private final EngineFsm fsm;
-    private final PlanApplier applier;
     private final EntryPosition at = new EntryPosition();
     private final World world;
     private StateView view;
     private long lastIndex;
-    private Command.@Nullable CommitPlans entry;
-    private @Nullable PlanAnswer answer;
 
     ScratchRegion(World world) {
         this.world = world;
@@ -45,8 +38,6 @@ final class ScratchRegion implements ApplierOutput {
         view = store.view();
         lastIndex = view.index();
         fsm = new EngineFsm(store, newer -> view = newer);
-        applier = new PlanApplier(ApplierConfig.DEFAULT, this, view);
-        applier.changeTerm(TERM);
     }
 
     private static DescribedState described(World world) {
@@ -83,12 +74,7 @@ final class ScratchRegion implements ApplierOutput {
 
     /** Commits the plan. An operating fault if some of its rows do not hold. */
     void commit(Plan plan) throws OperatingFault {
-        applier.offer(0, plan);
-        applier.flush();
-        Command.CommitPlans proposed = entry;
-        if (proposed != null) {
-            applier.judged(proposed, write(proposed));
-        }
+        PlanAnswer answer = new PlanCommitter(this::view, TERM).commit(plan, this::write);
         String refusal = "";
         if (answer instanceof PlanAnswer.Refused refused) {
             refusal = refused.reason();
@@ -121,20 +107,5 @@ final class ScratchRegion implements ApplierOutput {
 
     private CommandOutcome write(Command command) {
         return fsm.apply(at.at(++lastIndex, TERM, view.logTimeMs()), command);
-    }
-
-    @Override
-    public void propose(Command.CommitPlans newEntry) {
-        entry = newEntry;
-    }
-
-    @Override
-    public void answer(long ticket, PlanAnswer newAnswer) {
-        answer = newAnswer;
-    }
-
-    @Override
-    public void close(String nodeId, int refusalCount) {
-        throw Invariant.broken("a node was closed, and the applier was told not to", nodeId);
     }
 }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #begin} publishes earlier writes to the planner, and {@link #await} publishes the planner's result.
  */
 final class EvaluationInProgress {
-    private final long ticket;
     private final int planner;
     private final EvaluationRun run;
     private Step step = new Step.Await(0);
@@ -22,8 +21,7 @@ final class EvaluationInProgress {
     private volatile @Nullable Thread waiter;
 
     /** @param planner index of the planner that {@code run} belongs to */
-    EvaluationInProgress(long ticket, int planner, EvaluationRun run) {
-        this.ticket = ticket;
+    EvaluationInProgress(int planner, EvaluationRun run) {
         this.planner = planner;
         this.run = run;
     }
@@ -62,10 +60,6 @@ final class EvaluationInProgress {
     /** Passes on the outcome of the plan. */
     void answered(EvaluationRun.PlanOutcome outcome, long index) {
         step = run.answered(outcome, index);
-    }
-
-    long ticket() {
-        return ticket;
     }
 
     int planner() {

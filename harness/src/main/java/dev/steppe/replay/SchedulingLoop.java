@@ -1,9 +1,7 @@
 package dev.steppe.replay;
 
-import dev.steppe.applier.ApplierConfig;
-import dev.steppe.applier.ApplierOutput;
 import dev.steppe.applier.PlanAnswer;
-import dev.steppe.applier.PlanApplier;
+import dev.steppe.applier.PlanCommitter;
 import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * planners do not see each other's placements; a plan rejected because of a conflict is planned again in the next
  * round.
  */
-final class SchedulingLoop implements ApplierOutput, AutoCloseable {
+final class SchedulingLoop implements AutoCloseable {
     /** Most plans in a log entry; small enough that the log has work while planners are busy. */
     private static final int PLANS_MAX = 16;
 
@@ -41,7 +39,7 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
 
     private final RegionLog log;
     private final Listener listener;
-    private final PlanApplier applier;
+    private final PlanCommitter committer;
     private final List<Planner> planners = new ArrayList<>();
     private final PlannerThreads plannerThreads;
     private final int slotCount;
@@ -51,7 +49,6 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
     private final List<Sent> sent = new ArrayList<>();
     private final List<Conclusion> conclusions = new ArrayList<>();
     private final DecisionTimes clock = new DecisionTimes();
-    private final List<Command.CommitPlans> entries = new ArrayList<>();
     private List<Job> aheadJobs = List.of();
     private @Nullable Sent ahead;
     private long offerCount;
@@ -92,8 +89,7 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
         slotCount = plannerCount * jobsMax;
         plannerThreads = new PlannerThreads(log, log.isForAnyThread() && slotCount > 1 ? plannerCount : 0);
         this.listener = listener;
-        applier = new PlanApplier(ApplierConfig.DEFAULT, this, log.view());
-        applier.changeTerm(log.term());
+        committer = new PlanCommitter(log::view, log.term());
         for (int i = 0; i < plannerCount; i++) {
             planners.add(new Planner(PlannerConfig.DEFAULT.at(i, plannerCount)));
         }
@@ -153,9 +149,9 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
             receive();
             send(true);
             receive();
-            applier.observe(log.view());
-            applier.flush(); // The applier may hold back plans while too many are in flight.
-        } while (!entries.isEmpty());
+            committer.observe();
+            committer.flush(); // The applier may hold back plans while too many are in flight.
+        } while (committer.hasEntries());
         answers.forEach(Runnable::run);
         answers.clear();
         concludeAnswered();
@@ -173,9 +169,9 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
             Queued queued = waiting.remove();
             int planner = (int) (offerCount++ % planners.size());
             EvaluationRun run = EvaluationRun.pipelined(planners.get(planner), queued.evaluation(), queued.atIndex());
-            open.add(new EvaluationInProgress(offerCount, planner, run));
+            open.add(new EvaluationInProgress(planner, run));
         }
-        applier.observe(log.view());
+        committer.observe();
         plannerThreads.plan(open, log.view());
         prefetch.run();
         int offeredCount = 0;
@@ -187,16 +183,16 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
             EvaluationRun.Step step = evaluationInProgress.await();
             clock.note(evaluationInProgress.tookNs());
             if (step instanceof EvaluationRun.Step.Submit submit) {
-                applier.offer(evaluationInProgress.ticket(), submit.plan());
+                committer.offer(submit.plan(), answer -> answer(evaluationInProgress, answer));
                 offeredCount++;
             }
             if (offeredCount == PLANS_MAX) {
-                applier.flush();
+                committer.flush();
                 send(false);
                 offeredCount = 0;
             }
         }
-        applier.flush();
+        committer.flush();
     }
 
     /**
@@ -205,6 +201,7 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
      * @param isLast whether there is nothing else to do meanwhile; then the calling thread writes the batch
      */
     private void send(boolean isLast) throws OperatingFault {
+        List<Command.CommitPlans> entries = committer.takeEntries();
         List<Command> batch = new ArrayList<>(entries.size() + 1);
         if (!conclusions.isEmpty()) {
             batch.add(new Command.ConcludeEvaluations(log.term(), conclusions));
@@ -215,8 +212,7 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
             batch.addAll(entries);
             Future<List<CommandOutcome>> outcomes =
                     isLast ? CompletableFuture.completedFuture(log.write(batch)) : plannerThreads.write(batch);
-            sent.add(new Sent(List.copyOf(entries), entriesFrom, outcomes));
-            entries.clear();
+            sent.add(new Sent(entries, entriesFrom, outcomes));
         }
     }
 
@@ -228,7 +224,7 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
         for (Sent one : sent) {
             List<CommandOutcome> outcomes = one.await();
             for (int i = 0; i < one.entries().size(); i++) {
-                applier.judged(one.entries().get(i), outcomes.get(one.entriesFrom() + i));
+                committer.judged(one.entries().get(i), outcomes.get(one.entriesFrom() + i));
             }
         }
         sent.clear();
@@ -256,20 +252,8 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
         return true;
     }
 
-    @Override
-    public void propose(Command.CommitPlans newEntry) {
-        entries.add(newEntry);
-    }
-
-    @Override
-    public void close(String nodeId, int refusalCount) {
-        throw Invariant.broken("nodes are not closed in a replay, and one was", nodeId);
-    }
-
     /** Deferred until no planner is running, since planners own their evaluations until then. */
-    @Override
-    public void answer(long ticket, PlanAnswer answer) {
-        EvaluationInProgress evaluationInProgress = offerOf(ticket);
+    private void answer(EvaluationInProgress evaluationInProgress, PlanAnswer answer) {
         if (answer instanceof PlanAnswer.Committed committed) {
             answers.add(() -> evaluationInProgress.answered(EvaluationRun.PlanOutcome.FULL, committed.index()));
         } else if (answer instanceof PlanAnswer.Partial partial) {
@@ -281,15 +265,6 @@ final class SchedulingLoop implements ApplierOutput, AutoCloseable {
         } else {
             throw Invariant.broken("a plan without an answer, and the term never changed", answer.toString());
         }
-    }
-
-    private EvaluationInProgress offerOf(long ticket) {
-        for (EvaluationInProgress evaluationInProgress : open) {
-            if (evaluationInProgress.ticket() == ticket) {
-                return evaluationInProgress;
-            }
-        }
-        throw Invariant.broken("a plan was answered that nobody offered: ticket", ticket);
     }
 
     /** CPU time of the planner threads in nanoseconds; 0 if there are none. */

@@ -27,7 +27,7 @@ final class PlannerThreadsTest {
             var registered = assertInstanceOf(CommandOutcome.JobRegistered.class, outcomes.get(0));
             Evaluation evaluation = region.view().evaluation(registered.evalId());
             EvaluationInProgress evaluationInProgress = new EvaluationInProgress(
-                    1, 0, EvaluationRun.pipelined(new Planner(PlannerConfig.DEFAULT), evaluation, 0));
+                    0, EvaluationRun.pipelined(new Planner(PlannerConfig.DEFAULT), evaluation, 0));
             plannerThreads.plan(List.of(evaluationInProgress), null); // Planning fails without a view.
             assertThrows(IllegalStateException.class, evaluationInProgress::await);
         }

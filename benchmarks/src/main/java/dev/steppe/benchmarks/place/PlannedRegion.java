@@ -1,9 +1,7 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.applier.ApplierConfig;
-import dev.steppe.applier.ApplierOutput;
 import dev.steppe.applier.PlanAnswer;
-import dev.steppe.applier.PlanApplier;
+import dev.steppe.applier.PlanCommitter;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
@@ -20,14 +18,11 @@ import java.util.List;
 import java.util.Objects;
 
 /** A region and its applier, in one thread. Owned by one thread. */
-public final class PlannedRegion implements ApplierOutput {
+public final class PlannedRegion {
     private static final int NODES_AT_ONCE = 1_000;
 
     private final RegionLog region;
-    private final List<PlanAnswer> answers = new ArrayList<>();
-    private final List<Command.CommitPlans> proposed = new ArrayList<>();
-    private final PlanApplier applier;
-    private long lastTicket;
+    private final PlanCommitter committer;
 
     /** A region without a log, with these nodes, all ready. */
     public PlannedRegion(List<Node> nodes) {
@@ -41,8 +36,7 @@ public final class PlannedRegion implements ApplierOutput {
             int to = Math.min(nodes.size(), from + NODES_AT_ONCE);
             write(List.of(new Command.RegisterNodes(nodes.subList(from, to))));
         }
-        applier = new PlanApplier(ApplierConfig.DEFAULT, this, view());
-        applier.changeTerm(region.term());
+        committer = new PlanCommitter(region::view, region.term());
     }
 
     private List<CommandOutcome> write(List<Command> commands) {
@@ -73,26 +67,7 @@ public final class PlannedRegion implements ApplierOutput {
 
     /** Verifies the plans in order and commits what is valid. Returns an answer for each. */
     List<PlanAnswer> commit(List<Plan> plans) {
-        answers.clear();
-        applier.observe(view());
-        for (Plan plan : plans) {
-            if (!applier.hasCapacity()) {
-                settle();
-            }
-            applier.offer(++lastTicket, plan);
-        }
-        settle();
-        return List.copyOf(answers);
-    }
-
-    private void settle() {
-        applier.flush();
-        while (!proposed.isEmpty()) {
-            Command.CommitPlans entry = proposed.remove(0);
-            CommandOutcome outcome = write(List.of(entry)).get(0);
-            applier.observe(view());
-            applier.judged(entry, outcome);
-        }
+        return committer.commit(plans, entry -> write(List.of(entry)).get(0));
     }
 
     /** Their clients report these allocations as complete. */
@@ -104,20 +79,5 @@ public final class PlannedRegion implements ApplierOutput {
             commands.add(new Command.ReportAllocations(one.nodeId(), List.of(report)));
         }
         write(commands);
-    }
-
-    @Override
-    public void propose(Command.CommitPlans entry) {
-        proposed.add(entry);
-    }
-
-    @Override
-    public void close(String nodeId, int refusalCount) {
-        throw new IllegalStateException("no node is closed here, and one was: " + nodeId);
-    }
-
-    @Override
-    public void answer(long ticket, PlanAnswer answer) {
-        answers.add(answer);
     }
 }

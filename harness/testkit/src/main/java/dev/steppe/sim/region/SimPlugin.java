@@ -1,7 +1,7 @@
 package dev.steppe.sim.region;
 
+import dev.steppe.leader.AgentWiring;
 import dev.steppe.multiregion.MultiregionWatcherProvider;
-import dev.steppe.region.spi.RolloutWatcher;
 import dev.steppe.region.spi.RolloutWatcherProvider;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,13 +26,13 @@ record SimPlugin(@Nullable RolloutWatcherProvider foreign, SortedMap<String, Str
         return foreign == null ? new MultiregionWatcherProvider() : foreign;
     }
 
-    RolloutWatcher create(Setting setting) {
+    AgentWiring.Plugin create(Setting setting) {
         if (foreign != null) {
-            return foreign.create(settings);
+            return AgentWiring.Plugin.of(foreign, settings);
         }
         TreeMap<String, String> own = new TreeMap<>();
         own.put("stallMs", Long.toString(setting.stallMs()));
         own.put("onUnreadable", setting.failsUnread() ? "fail" : "stay");
-        return provider().create(own);
+        return AgentWiring.Plugin.of(provider(), own);
     }
 }

@@ -2,33 +2,16 @@ package dev.steppe.sim.region;
 
 import dev.steppe.applier.ApplierConfig;
 import dev.steppe.applier.PlanAnswer;
-import dev.steppe.leader.ApplierAgent;
-import dev.steppe.leader.DeploymentWatcher;
+import dev.steppe.leader.AgentWiring;
 import dev.steppe.leader.FederationTasks;
-import dev.steppe.leader.GarbageCollector;
-import dev.steppe.leader.HeartbeatConfig;
-import dev.steppe.leader.HeartbeatMonitor;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
-import dev.steppe.leader.LeaderTasks;
-import dev.steppe.leader.PendingRegistrations;
-import dev.steppe.leader.PeriodicJobs;
-import dev.steppe.leader.PlannerAgent;
-import dev.steppe.leader.Proposals;
-import dev.steppe.leader.RequestHandler;
-import dev.steppe.leader.RequestValidator;
-import dev.steppe.leader.ViewSink;
-import dev.steppe.leader.WatcherAgent;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
-import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionDirectory;
 import dev.steppe.region.RegionMessage;
-import dev.steppe.runtime.Mailbox;
-import dev.steppe.runtime.Published;
-import dev.steppe.runtime.WakeupSignal;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
 import dev.steppe.transport.Link;
@@ -40,18 +23,13 @@ import org.agrona.concurrent.Agent;
  * Owned by the simulation.
  */
 final class SimServer {
-    private static final int MAILS_MAX = 8_192;
-    private static final int VIEWS_MAX = 1_024;
-    private static final int PROPOSALS_MAX = 1_024;
     private static final int ENTRY_MAX_BYTES = 1 << 20;
     /** A server that is busy for longer than this continues in the next millisecond. */
     private static final int ROUNDS_MAX = 200;
 
     private final SimRegion region;
     private final SimRaft raft;
-    private final Mailbox<LeaderMessage.Internal> leaderInbox = new Mailbox<>(MAILS_MAX);
-    private final ViewSink views;
-    private final ApplierAgent applier;
+    private final AgentWiring wiring;
     private final LeaderAgent leader;
     private final List<Agent> agents;
     private boolean isWoken;
@@ -59,44 +37,21 @@ final class SimServer {
     SimServer(SimRegion region, int memberId, RegionDirectory directory) {
         this.region = region;
         raft = new SimRaft(region, this, memberId);
-        Published<StateView> published = new Published<>(region.view());
-        WakeupSignal signal = new WakeupSignal(); // No thread waits for it.
-        views = new ViewSink(published, VIEWS_MAX, signal, view -> {});
-        Proposals proposals = new Proposals(raft, leaderInbox, PROPOSALS_MAX);
-        FederationState state = new FederationState(FederationState.Timing.DEFAULT, directory, "");
-        FederationTasks federation = new FederationTasks(region.name(), raft, state, proposals, leaderInbox, published);
-        applier = new ApplierAgent(raft, published, ApplierConfig.DEFAULT, new PlanWatch());
-        PlannerAgent planner =
-                new PlannerAgent(0, new Planner(PlannerConfig.DEFAULT), published, applier, signal, ServerWatch.NONE);
-        LeaderTasks tasks = new LeaderTasks(
-                proposals,
-                new DeploymentWatcher(false),
-                new HeartbeatMonitor(
-                        HeartbeatConfig.every(region.world().fleet().heartbeatMs())),
-                new PeriodicJobs(region::clockMs),
-                new GarbageCollector(Retention.DEFAULT),
-                List.of(planner));
-        RequestHandler handler = new RequestHandler(
-                region.name(),
-                new RequestValidator(ENTRY_MAX_BYTES),
-                proposals,
-                federation,
-                tasks,
-                new PendingRegistrations());
-        leader = new LeaderAgent(new LeaderAgent.Parts(
-                raft, signal, leaderInbox, views, published, proposals, federation, tasks, handler));
-        SimPlugin plugin = region.world().plugin();
-        Setting setting = region.world().setting();
-        WatcherAgent watcher = new WatcherAgent(
-                new WatcherAgent.Plugin(
-                        plugin.create(setting),
-                        () -> plugin.create(setting),
-                        plugin.provider().spiVersion() > 0,
-                        state.regions()),
+        wiring = new AgentWiring(directory, region.view(), view -> {});
+        AgentWiring.Scheduling scheduling = new AgentWiring.Scheduling(
+                List.of(new Planner(PlannerConfig.DEFAULT)),
+                ApplierConfig.Closing.NEVER,
+                ENTRY_MAX_BYTES,
+                region.world().fleet().heartbeatMs(),
+                Retention.DEFAULT);
+        AgentWiring.Agents wired = wiring.wire(
                 raft,
-                intent -> leader.post(new LeaderMessage.Intent(intent)));
-        federation.connect(new Links(), watcher);
-        agents = List.of(leader, planner, applier, watcher);
+                scheduling,
+                region.world().plugin().create(region.world().setting()),
+                new AgentWiring.Environment(region::clockMs, new PlanWatch(), 0, () -> 0));
+        wired.connect(new Links());
+        leader = wired.leader();
+        agents = wired.all();
     }
 
     /** Writes into the trace why plans are refused. */
@@ -134,23 +89,18 @@ final class SimServer {
 
     void lead(long term) {
         raft.lead(term);
-        changeRole(term, new LeaderMessage.Lead(term));
+        wiring.onLeader(term);
+        wake();
     }
 
     void follow(long term, int leaderId) {
         raft.follow(term, leaderId);
-        changeRole(term, new LeaderMessage.Follow(leaderId));
-    }
-
-    private void changeRole(long term, LeaderMessage.Internal change) {
-        if (!applier.changeTerm(term) || !leader.postInternal(change)) {
-            throw new IllegalStateException("a change of role did not fit into a mailbox");
-        }
+        wiring.onFollower(term, leaderId);
         wake();
     }
 
     void publish(StateView view) {
-        views.accept(view);
+        wiring.publish(view);
         wake();
     }
 

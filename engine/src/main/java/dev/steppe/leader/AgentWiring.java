@@ -1,0 +1,220 @@
+package dev.steppe.leader;
+
+import dev.steppe.applier.ApplierConfig;
+import dev.steppe.base.Entropy;
+import dev.steppe.base.Invariant;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.retention.Retention;
+import dev.steppe.model.time.LogShift;
+import dev.steppe.planner.Planner;
+import dev.steppe.raft.api.RaftServer;
+import dev.steppe.raft.api.RoleListener;
+import dev.steppe.region.FederationState;
+import dev.steppe.region.RegionDirectory;
+import dev.steppe.region.spi.RolloutWatcher;
+import dev.steppe.region.spi.RolloutWatcherProvider;
+import dev.steppe.runtime.Mailbox;
+import dev.steppe.runtime.Published;
+import dev.steppe.runtime.WakeupSignal;
+import dev.steppe.server.planning.ServerWatch;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wires the agents of one server to a log, real or simulated. The wiring exists before the log, which needs it as the
+ * receiver of views and changes of role; {@link #wire} then creates the agents, once. Views and changes of role arrive
+ * on the thread that applies the log.
+ */
+public final class AgentWiring implements RoleListener {
+    private static final int MAILS_MAX = 65_536;
+    private static final int VIEWS_MAX = 4_096;
+    private static final int PROPOSALS_MAX = 4_096;
+    private static final String NO_WATCHER =
+            "no rollout watcher is on the class path of this server: a multi-region job"
+                    + " cannot be rolled out; add the plugin, or leave out the Multiregion block";
+
+    private final RegionDirectory directory;
+    private final WakeupSignal signal = new WakeupSignal();
+    private final Published<StateView> published;
+    private final ViewSink views;
+    private @Nullable Agents agents;
+    private LogShift shift = LogShift.NONE;
+    /** Raft's term if this server leads; 0 otherwise. */
+    private long ledTerm;
+
+    /**
+     * How a leader schedules.
+     *
+     * @param entryMaxBytes the size of the largest entry that the log accepts
+     * @param heartbeatMs the shortest interval of the nodes' heartbeats; 0 if nodes send none
+     */
+    public record Scheduling(
+            List<Planner> planners,
+            ApplierConfig.Closing closing,
+            int entryMaxBytes,
+            long heartbeatMs,
+            Retention retention) {}
+
+    /**
+     * The rollout watcher of a server.
+     *
+     * @param replacement creates a watcher in place of one that has failed
+     */
+    public record Plugin(RolloutWatcher first, Supplier<RolloutWatcher> replacement, int spiVersion) {
+        /** Creates the first watcher now, so that the provider's refusal of {@code settings} reaches the caller. */
+        public static Plugin of(RolloutWatcherProvider provider, SortedMap<String, String> settings) {
+            return new Plugin(provider.create(settings), () -> provider.create(settings), provider.spiVersion());
+        }
+    }
+
+    /**
+     * What the agents know of the world outside.
+     *
+     * @param ticketBase the tickets of multi-region submissions are numbered above it
+     * @param entropy chooses where the sequence numbers of plans begin in each term
+     */
+    public record Environment(EpochClock wallClock, ServerWatch watch, long ticketBase, Entropy entropy) {}
+
+    /** The agents of one server, not yet running. */
+    public static final class Agents {
+        private final LeaderAgent leader;
+        private final ApplierAgent applier;
+        private final @Nullable WatcherAgent watcher;
+        private final PendingRegistrations pendingRegistrations;
+        private final List<Agent> all = new ArrayList<>();
+
+        private Agents(
+                LeaderAgent leader,
+                List<PlannerAgent> planners,
+                ApplierAgent applier,
+                @Nullable WatcherAgent watcher,
+                PendingRegistrations pendingRegistrations) {
+            this.leader = leader;
+            this.applier = applier;
+            this.watcher = watcher;
+            this.pendingRegistrations = pendingRegistrations;
+            all.add(leader);
+            all.addAll(planners);
+            all.add(applier);
+            if (watcher != null) {
+                all.add(watcher);
+            }
+        }
+
+        /** The agent that receives all requests. */
+        public LeaderAgent leader() {
+            return leader;
+        }
+
+        /** The tasks of multi-region jobs. */
+        public FederationTasks federation() {
+            return leader.federation();
+        }
+
+        /** The nodes whose registration is not applied yet. */
+        public PendingRegistrations pendingRegistrations() {
+            return pendingRegistrations;
+        }
+
+        /** In the order of one duty cycle. */
+        public List<Agent> all() {
+            return List.copyOf(all);
+        }
+
+        /** Sets how messages reach other regions; null if there are none. Call it before the agents run. */
+        public void connect(FederationTasks.@Nullable RegionLinks links) {
+            leader.federation().connect(links, watcher);
+        }
+    }
+
+    /** A server whose state is {@code first}; {@code listener} receives each later view just before it is published. */
+    public AgentWiring(RegionDirectory directory, StateView first, Consumer<StateView> listener) {
+        this.directory = directory;
+        published = new Published<>(first);
+        views = new ViewSink(published, VIEWS_MAX, signal, listener);
+    }
+
+    /** The newest view. */
+    public Published<StateView> published() {
+        return published;
+    }
+
+    /** Creates the agents. Without a {@code plugin} the server refuses multi-region jobs. */
+    public Agents wire(
+            RaftServer<CommandOutcome> raft, Scheduling scheduling, @Nullable Plugin plugin, Environment environment) {
+        String region = directory.own();
+        Mailbox<LeaderMessage.Internal> inbox = new Mailbox<>(MAILS_MAX, signal);
+        Proposals proposals = new Proposals(raft, inbox, PROPOSALS_MAX);
+        FederationState state =
+                new FederationState(FederationState.Timing.DEFAULT, directory, plugin == null ? NO_WATCHER : "");
+        state.numberTicketsAbove(environment.ticketBase());
+        FederationTasks federation = new FederationTasks(region, raft, state, proposals, inbox, published);
+        ApplierConfig config =
+                ApplierConfig.DEFAULT.with(scheduling.closing()).withBytesMax(scheduling.entryMaxBytes());
+        ApplierAgent applier = new ApplierAgent(raft, published, config, environment.watch(), environment.entropy());
+        List<PlannerAgent> planners = new ArrayList<>();
+        for (Planner planner : scheduling.planners()) {
+            planners.add(new PlannerAgent(planners.size(), planner, published, applier, signal, environment.watch()));
+        }
+        long heartbeatMs = scheduling.heartbeatMs();
+        LeaderTasks tasks = new LeaderTasks(
+                proposals,
+                new DeploymentWatcher(plugin == null),
+                heartbeatMs == 0 ? null : new HeartbeatMonitor(HeartbeatConfig.every(heartbeatMs)),
+                new PeriodicJobs(environment.wallClock()),
+                new GarbageCollector(scheduling.retention()),
+                planners);
+        RequestValidator validator = new RequestValidator(scheduling.entryMaxBytes());
+        PendingRegistrations pending = new PendingRegistrations();
+        RequestHandler handler = new RequestHandler(region, validator, proposals, federation, tasks, pending);
+        LeaderAgent leader = new LeaderAgent(
+                new LeaderAgent.Parts(raft, signal, inbox, views, published, proposals, federation, tasks, handler));
+        WatcherAgent watcher = plugin == null
+                ? null
+                : new WatcherAgent(
+                        plugin, state.regions(), raft, intent -> leader.post(new LeaderMessage.Intent(intent)));
+        agents = new Agents(leader, planners, applier, watcher, pending);
+        return agents;
+    }
+
+    /** Publishes a view. A restore begins a term for the leader's tasks, which then know nothing of the old state. */
+    public void publish(StateView view) {
+        views.accept(view);
+        boolean isRestored = view.shift().term() != shift.term();
+        shift = view.shift();
+        long term = ledTerm;
+        if (isRestored && term != 0) {
+            onFollower(term, directory.ownMemberId());
+            onLeader(term);
+        }
+    }
+
+    @Override
+    public void onLeader(long term) {
+        ledTerm = term;
+        changeRole(term + shift.term(), new LeaderMessage.Lead(term + shift.term()));
+    }
+
+    @Override
+    public void onFollower(long term, int leaderId) {
+        ledTerm = 0;
+        changeRole(term + shift.term(), new LeaderMessage.Follow(leaderId));
+    }
+
+    private void changeRole(long term, LeaderMessage.Internal change) {
+        Agents wired = agents;
+        if (wired == null) {
+            return; // Not running yet: this server cannot lead before the agents have started.
+        }
+        if (!wired.applier.changeTerm(term) || !wired.leader.postInternal(change)) {
+            throw Invariant.broken("the mailbox is full, a change of role is lost: term", term);
+        }
+    }
+}
