@@ -14,6 +14,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerRole;
 import dev.steppe.transport.Transport;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.transport.tcp.TcpConfig;
 import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
@@ -97,7 +98,8 @@ public final class Federation implements AutoCloseable {
 
     private void open() throws OperatingFault {
         int count = config.serverCount();
-        List<Integer> ports = LoopbackPorts.draw(2 * count * config.regions().size());
+        List<Integer> ports =
+                PortReservations.reservePairs(2 * count * config.regions().size());
         for (int region = 0; region < config.regions().size(); region++) {
             List<ServerLane> lane = new ArrayList<>();
             for (int server = 0; server < count; server++) {
@@ -108,7 +110,7 @@ public final class Federation implements AutoCloseable {
         for (int region = 0; region < config.regions().size(); region++) {
             List<Member> members = new ArrayList<>();
             for (int server = 0; server < count; server++) {
-                members.add(new Member(server + 1, LoopbackPorts.HOST, ports.get(2 * (region * count + server))));
+                members.add(new Member(server + 1, PortReservations.HOST, ports.get(2 * (region * count + server))));
             }
             openRegion(region, members);
         }
@@ -171,7 +173,7 @@ public final class Federation implements AutoCloseable {
     }
 
     private static String address(int port) {
-        return LoopbackPorts.HOST + ":" + port;
+        return PortReservations.HOST + ":" + port;
     }
 
     /** All servers of {@code region}, by member id. */

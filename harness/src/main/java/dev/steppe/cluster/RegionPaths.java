@@ -3,6 +3,7 @@ package dev.steppe.cluster;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.server.ServerConfig.RegionLane;
 import dev.steppe.server.ServerConfig.ServerLane;
+import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,7 +65,7 @@ public final class RegionPaths implements Agent {
                     SelectionKey.OP_ACCEPT,
                     new Path(from, to, new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
             listening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            return LoopbackPorts.HOST + ":" + listening.socket().getLocalPort();
+            return PortReservations.HOST + ":" + listening.socket().getLocalPort();
         } catch (IOException fault) {
             throw new OperatingFault(
                     "region " + from + " cannot be connected with " + to + ": " + fault.getMessage(), fault);

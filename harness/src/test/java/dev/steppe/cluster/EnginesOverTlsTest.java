@@ -33,7 +33,7 @@ final class EnginesOverTlsTest {
         CertificateMint.Minted authority = CertificateMint.authority("steppe");
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            members.add(new Member(id, LoopbackPorts.HOST, PortReservations.reserve(2)));
+            members.add(new Member(id, PortReservations.HOST, PortReservations.reserve(2)));
         }
         List<Engine> engines = new ArrayList<>();
         try {

@@ -39,6 +39,7 @@ import dev.steppe.transport.LinkListener;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerPolicy;
 import dev.steppe.transport.PeerRole;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.transport.tcp.TcpConfig;
 import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
@@ -92,7 +93,7 @@ class LaterBuildTest {
 
     @Test
     void serverAnswersARequestThatItDoesNotKnowAndGoesOnWithItsLink() throws Exception {
-        String address = LoopbackPorts.HOST + ":" + LoopbackPorts.draw(1).get(0);
+        String address = PortReservations.HOST + ":" + PortReservations.reserve(2);
         Conversation client = new Conversation((link, message) -> {});
         try (RegionServer server = server(address, List.of());
                 TcpTransport transport = transport(PeerRole.CLIENT, 3)) {
@@ -124,7 +125,7 @@ class LaterBuildTest {
         });
         PeerIdentity self = new PeerIdentity(5, OTHER, PeerRole.SERVER, 1, 1);
         TcpConfig lane = TcpConfig.defaults("forward").withPlaintextLoopback();
-        String address = LoopbackPorts.HOST + ":" + LoopbackPorts.draw(1).get(0);
+        String address = PortReservations.HOST + ":" + PortReservations.reserve(2);
         try (TcpTransport other = new TcpTransport(forwardLoops, self, lane)) {
             String otherAddress = other.listen("127.0.0.1:0", PeerPolicy.regionServers(), older)
                     .address();
@@ -146,7 +147,7 @@ class LaterBuildTest {
     /** Another server of the region may send what its own operators request; a client may not. */
     @Test
     void takesRequestsOfOperatorsOnlyFromServersOfItsRegion() throws Exception {
-        String address = LoopbackPorts.HOST + ":" + LoopbackPorts.draw(1).get(0);
+        String address = PortReservations.HOST + ":" + PortReservations.reserve(2);
         List<LongFunction<Ask>> asks = List.of(
                 id -> new GatewayMessage.Propose(id, new Command.SetSchedulerConfig(SchedulerConfig.DEFAULT)),
                 GatewayMessage.Read::new,
@@ -189,7 +190,7 @@ class LaterBuildTest {
                 5,
                 REGION,
                 1,
-                List.of(new Member(1, LoopbackPorts.HOST, LoopbackPorts.draw(1).get(0))),
+                List.of(new Member(1, PortReservations.HOST, PortReservations.reserve(2))),
                 RaftConfig.Timing.DEFAULT,
                 RaftConfig.Limits.SMALL);
         List<RegionLane> lanes = new ArrayList<>(others);

@@ -3,6 +3,7 @@ package dev.steppe.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class ServerChildren implements AutoCloseable {
     /** Starts all three with {@code classPath}. */
     ServerChildren(Path directory, String classPath) throws Exception {
         this.directory = directory;
-        ports = LoopbackPorts.draw(3);
+        ports = PortReservations.reservePairs(3);
         for (int member = 1; member <= 3; member++) {
             children.add(new Child(member, classPath));
         }

@@ -13,6 +13,7 @@ import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerConfig;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.transport.tcp.TcpLoops;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -70,7 +71,7 @@ public final class ServerProcess {
         int memberId = Integer.parseInt(arguments[1]);
         List<Member> members = new ArrayList<>();
         for (int i = 2; i < arguments.length; i++) {
-            members.add(new Member(i - 1, LoopbackPorts.HOST, Integer.parseInt(arguments[i])));
+            members.add(new Member(i - 1, PortReservations.HOST, Integer.parseInt(arguments[i])));
         }
         RaftConfig raft = new RaftConfig(
                 7, "kill", memberId, members, new RaftConfig.Timing(50, 300, 600), RaftConfig.Limits.SMALL);

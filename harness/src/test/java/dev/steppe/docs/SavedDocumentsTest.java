@@ -1,9 +1,11 @@
-package dev.steppe.jobspec;
+package dev.steppe.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.steppe.jobspec.JobDocumentReader;
+import dev.steppe.jobspec.JobReading;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.place.world.World;
@@ -20,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Job and world documents as editors save them and people write them. */
 final class SavedDocumentsTest {
-    private static final long NOON_MS = 1_780_315_200_000L; // 2026-06-01T12:00:00Z
 
     private static String example(String name) throws IOException {
         return Files.readString(Path.of("examples", name), StandardCharsets.UTF_8);
@@ -74,28 +75,6 @@ final class SavedDocumentsTest {
         assertEquals(
                 "TaskGroups[0].Count is \"1,000\"; it must be a whole number (line 1, column 51)",
                 refused.sentences().get(0));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "2026-06-01T12:00:00Z",
-                "2026-06-01 12:00:00Z",
-                "2026-06-01t12:00z",
-                "2026-06-01T12:00:00+0000",
-                "2026-06-01 12:00:00+00",
-                "2026-06-01 12:00:00 UTC",
-                "2026-06-01 14:00:00.000 +0200 CEST",
-                "2026-06-01T07:30:00-04:30",
-            })
-    void readsMomentsInEverySpelling(String text) {
-        assertEquals(NOON_MS, Times.momentMs(text));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "2026-06-01", "2026-06-01 12:00:00", "01/06/2026 12:00", "noon", "12:00:00Z", "T", " "})
-    void rejectsAmbiguousTimes(String text) {
-        assertEquals(-1, Times.momentMs(text));
     }
 
     @ParameterizedTest

@@ -2,7 +2,7 @@ package dev.steppe.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.steppe.agent.process.ProgramDirectory;
+import dev.steppe.endtoend.ProgramDirectory;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

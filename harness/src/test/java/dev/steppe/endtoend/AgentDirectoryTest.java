@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import java.io.IOException;
@@ -142,13 +143,5 @@ final class AgentDirectoryTest {
     private void assertNamesClosedDirectory(JsonNode allocation) throws IOException {
         String states = allocation.path("TaskStates").toString();
         assertTrue(states.contains("cannot enter " + directory.toRealPath() + ","), states);
-    }
-
-    @Test
-    void letsTheTasksOfAnotherAgentPassThroughParentsThatAServerCreates() throws Exception {
-        Path data = directory.resolve("data/server-1");
-        AgentDirectory.prepare(data, data.resolve("server"));
-        assertEquals("rwx--x--x", PosixFilePermissions.toString(Files.getPosixFilePermissions(data.getParent())));
-        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data)));
     }
 }

@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class AgentProcessTest {
     private static final int TASKS = 4;
-    private static final String HOST = LoopbackPorts.HOST;
+    private static final String HOST = PortReservations.HOST;
 
     @TempDir
     private Path directory;
@@ -83,7 +83,7 @@ final class AgentProcessTest {
     void tasksAndDeploymentSurviveTheLossOfTheLeaderAndOfAClient() throws Exception {
         assertEquals(Map.of(), processes());
         int first = LocalAgents.firstOf(6);
-        List<Integer> http = LoopbackPorts.draw(5);
+        List<Integer> http = PortReservations.reservePairs(5);
         List<String> addresses = Stream.of(0, 2, 4)
                 .map(offset -> "\"" + HOST + ":" + (first + offset) + "\"")
                 .toList();

@@ -1,10 +1,11 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.process.MachineClient;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.client.link.GatewayClient;
 import dev.steppe.client.session.ClientIdentity;
@@ -57,9 +58,9 @@ final class ClientContactTest {
             Path own = directory.resolve(name);
             long instance = ClientIdentity.instance(own);
             loops = new TcpLoops(name, world.clock(), world.entropy().get(), world.haltSwitch());
-            PeerIdentity self = new PeerIdentity(ServerRole.FEDERATION_ID, "global", PeerRole.CLIENT, 1, instance, 1);
+            PeerIdentity self = new PeerIdentity(LocalAgents.FEDERATION_ID, "global", PeerRole.CLIENT, 1, instance, 1);
             TcpTransport transport = new TcpTransport(
-                    loops, self, TcpConfig.defaults("forward").withPlaintextLoopback(), null, new RefusalLog());
+                    loops, self, TcpConfig.defaults("forward").withPlaintextLoopback(), null, refusal -> {});
             servers = GatewayClient.of(
                     name, List.of("127.0.0.1:" + (serverPort + 1)), transport, world.clock(), TIMEOUT_MS);
             Node node = Node.of(NODE_ID, "dc1", new Resources(0, 0, 0)).toBuilder()

@@ -1,9 +1,10 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.log.AgentLog;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,10 +1,11 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.process.ServerAccess;
 import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableKeys;

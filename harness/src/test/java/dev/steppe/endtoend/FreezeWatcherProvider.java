@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import dev.steppe.region.spi.IntentSink;
 import dev.steppe.region.spi.RolloutEvent;

@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -155,7 +155,7 @@ final class InstalledRegionTest {
         program = ProgramDirectory.find(directory).resolve("steppe");
         processes = Files.createDirectory(directory.resolve("pids"));
         int first = LocalAgents.firstOf(6);
-        List<Integer> ports = LoopbackPorts.draw(5);
+        List<Integer> ports = PortReservations.reservePairs(5);
         List<RunningAgent> servers = startServers(first, ports);
         startClient(1, first, ports);
         startClient(2, first, ports);

@@ -1,8 +1,9 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.variable.VariableKeys;
 import java.io.PrintWriter;
 import java.io.StringWriter;

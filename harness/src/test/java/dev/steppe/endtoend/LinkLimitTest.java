@@ -1,10 +1,11 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.log.AgentLog;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.List;

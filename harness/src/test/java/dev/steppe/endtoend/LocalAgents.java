@@ -1,9 +1,9 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.cluster.LoopbackPorts;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.tcp.PortReservations;
@@ -17,6 +17,9 @@ import java.util.Map;
 
 /** Agents in this process, each configured by a file. */
 final class LocalAgents implements AutoCloseable {
+    /** What a link to any agent must present. */
+    static final long FEDERATION_ID = 1;
+
     private final Path directory;
     private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
     private final List<AgentProcess> agents = new ArrayList<>();
@@ -27,7 +30,7 @@ final class LocalAgents implements AutoCloseable {
 
     /** Starts an agent with a free port for its API; returns at once. */
     AgentProcess start(String name, String content) throws OperatingFault, IOException {
-        return start(name, LoopbackPorts.draw(1).get(0), content);
+        return start(name, PortReservations.reserve(2), content);
     }
 
     /** The same with a chosen port. */

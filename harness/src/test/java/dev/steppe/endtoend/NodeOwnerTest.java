@@ -1,14 +1,14 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.config.AgentConfigReader;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.agent.tls.CertificateAuthority.Names;
 import dev.steppe.client.link.GatewayClient;
-import dev.steppe.cluster.LoopbackPorts;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -25,6 +25,7 @@ import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerRole;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.transport.tcp.TcpConfig;
 import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
@@ -39,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class NodeOwnerTest {
     private static final long PATIENCE_MS = 30_000;
-    private static final long POLL_NS = 100_000;
 
     private static final String JOB = """
             {"ID": "j", "TaskGroups": [{"Name": "g", "Tasks": [
@@ -77,7 +76,7 @@ final class NodeOwnerTest {
             loops = new TcpLoops(
                     "client" + number, world.clock(), world.entropy().get(), world.haltSwitch());
             PeerIdentity self = new PeerIdentity(
-                    ServerRole.FEDERATION_ID,
+                    LocalAgents.FEDERATION_ID,
                     "global",
                     PeerRole.CLIENT,
                     number,
@@ -87,7 +86,7 @@ final class NodeOwnerTest {
                     self,
                     TcpConfig.defaults("forward"),
                     TlsCredentials.open(pem("client-" + number), world.wallClock()),
-                    new RefusalLog());
+                    refusal -> {});
             servers = GatewayClient.of("client" + number, List.of(server), transport, world.clock(), PATIENCE_MS);
             servers.onStart();
         }
@@ -95,11 +94,10 @@ final class NodeOwnerTest {
         Answer ask(LongFunction<Ask> ask) {
             CompletableFuture<Answer> answer = new CompletableFuture<>();
             servers.ask(ask, answer::complete);
-            while (!answer.isDone()) {
-                if (servers.doWork() == 0) {
-                    LockSupport.parkNanos(POLL_NS);
-                }
-            }
+            Eventually.holds("the servers respond", () -> {
+                servers.doWork();
+                return answer.isDone();
+            });
             return answer.join();
         }
 
@@ -189,7 +187,7 @@ final class NodeOwnerTest {
     @Test
     @Tag("campaign")
     void theCertificateOfAnotherMachineIsRefused() throws Exception {
-        List<Integer> ports = LoopbackPorts.draw(2);
+        List<Integer> ports = PortReservations.reservePairs(2);
         String address = "127.0.0.1:" + (ports.get(1) + 1);
         Map<String, String> ofFirst = Map.of(Node.CLIENT_ATTRIBUTE, "1");
         try (AgentProcess serving = server(ports.get(1), ports.get(0), "");
@@ -227,7 +225,7 @@ final class NodeOwnerTest {
 
     @Test
     void aClientAtTheAddressOfAnotherRegionGetsNoRequests() throws Exception {
-        List<Integer> ports = LoopbackPorts.draw(4);
+        List<Integer> ports = PortReservations.reservePairs(4);
         String west = """
                 other_region "west" {
                   members = { "1" = "127.0.0.1:%d" }

@@ -1,10 +1,11 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;

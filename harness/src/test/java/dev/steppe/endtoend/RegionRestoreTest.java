@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineConfig;

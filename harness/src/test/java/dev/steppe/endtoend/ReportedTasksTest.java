@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,14 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.config.AgentConfigReader;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.OperatorTls;
 import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.agent.tls.CertificateAuthority.Names;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.cluster.LoopbackPorts;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -86,7 +87,7 @@ final class SecuredAgentTest {
         authority.issue("server", new Names("sched://steppe/global/server/1", hosts), 1);
         authority.issue("client", new Names("sched://steppe/global/client/1", hosts), 1);
         authority.issue("operator", new Names("", List.of("operator")), 1);
-        List<Integer> ports = LoopbackPorts.draw(3);
+        List<Integer> ports = PortReservations.reservePairs(3);
         String server = "ports { http = %d }\nserver {\n  enabled = true\n  members = { \"1\" = \"127.0.0.1:%d\" }\n}\n"
                 .formatted(ports.get(0), ports.get(2));
         String client = """

@@ -1,10 +1,11 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,7 +61,7 @@ final class SeparateRegionsTest {
     @Test
     void rollOutAJobThatTheSecondOneWasGivenAndAnswerForEachOther() throws Exception {
         int first = LocalAgents.firstOf(4);
-        List<Integer> http = LoopbackPorts.draw(2);
+        List<Integer> http = PortReservations.reservePairs(2);
         try (LocalAgents agents = new LocalAgents(directory)) {
             AgentProcess one = agents.start("east", http.get(0), region("east", first, "west", first + 2, http.get(1)));
             AgentProcess two = agents.start("west", http.get(1), region("west", first + 2, "east", first, http.get(0)));

@@ -1,11 +1,12 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class ServerMembersTest {
     @Test
     void deadServersAreFailedAndLivingOnesAliveWhoeverIsAsked() throws Exception {
         int first = LocalAgents.firstOf(8);
-        List<Integer> http = LoopbackPorts.draw(3);
+        List<Integer> http = PortReservations.reservePairs(3);
         String members = "members = { \"1\" = \"127.0.0.1:%d\", \"2\" = \"127.0.0.1:%d\", \"3\" = \"127.0.0.1:%d\" }"
                 .formatted(first, first + 2, first + 4);
         try (LocalAgents agents = new LocalAgents(directory)) {

@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.ApiClient.Reply;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.variable.VariableKeys;
-import dev.steppe.cluster.LoopbackPorts;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.transport.tcp.PortReservations;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -65,7 +66,7 @@ final class SharedKeysTest {
         Files.copy(keysOf(1), keysOf(2), StandardCopyOption.COPY_ATTRIBUTES);
         VariableKeys.create(keysOf(3));
         int first = LocalAgents.firstOf(6);
-        List<Integer> ports = LoopbackPorts.draw(3);
+        List<Integer> ports = PortReservations.reservePairs(3);
         for (int id = 1; id <= 3; id++) {
             start(id, ports.get(id - 1), first);
         }

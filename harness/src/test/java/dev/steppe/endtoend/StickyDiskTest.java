@@ -1,9 +1,10 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.agent.tls.CertificateAuthority.Names;
 import dev.steppe.waiting.Eventually;

@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.endtoend;
 
 import java.io.IOException;
 import java.nio.file.Files;

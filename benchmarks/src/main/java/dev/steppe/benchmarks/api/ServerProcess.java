@@ -1,8 +1,8 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.base.OperatingFault;
+import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -74,8 +73,6 @@ final class ServerProcess implements AutoCloseable {
 
     private static final long START_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(90);
     private static final long POLL_MS = 50;
-    private static final int FIRST_PORT = 24_646;
-    private static final int PORT_COUNT = 300;
 
     private final Path directory;
     private final int port;
@@ -120,7 +117,7 @@ final class ServerProcess implements AutoCloseable {
         for (Path entered : List.of(directory, Files.createDirectory(directory.resolve("data")))) {
             Files.setPosixFilePermissions(entered, PosixFilePermissions.fromString("rwxr-xr-x")); // by users of tasks
         }
-        int port = freePort();
+        int port = reservePorts();
         String settings = String.format(Locale.ROOT, """
                 bind_addr = "127.0.0.1"
                 data_dir = "%s"
@@ -138,7 +135,7 @@ final class ServerProcess implements AutoCloseable {
     /** A development agent of Steppe, whose simulated nodes run each allocation to its end. */
     static ServerProcess withNodes(Path program, int nodeCount) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("steppe-submissions");
-        int port = freePort();
+        int port = reservePorts();
         List<String> command = command(program, "agent", "--dev", "--no-client", "--nodes=" + nodeCount);
         command.addAll(List.of("--http=" + port, "--dir=" + directory.resolve("data")));
         return leading(new ServerProcess(directory, port, command));
@@ -156,21 +153,12 @@ final class ServerProcess implements AutoCloseable {
         return command;
     }
 
-    /** The first of three free ports in a row, below those that the kernel gives to connections. */
-    private static int freePort() throws IOException {
-        for (int port = FIRST_PORT; port < FIRST_PORT + PORT_COUNT; port += 3) {
-            if (IntStream.range(port, port + 3).allMatch(ServerProcess::isFree)) {
-                return port;
-            }
-        }
-        throw new IOException("no ports are free from " + FIRST_PORT + " on");
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
+    /** The first of three ports in a row. */
+    private static int reservePorts() throws IOException {
+        try {
+            return PortReservations.reserve(3);
+        } catch (OperatingFault fault) {
+            throw new IOException(fault);
         }
     }
 

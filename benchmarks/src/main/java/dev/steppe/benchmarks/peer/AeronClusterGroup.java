@@ -2,7 +2,7 @@ package dev.steppe.benchmarks.peer;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.raft.GroupUnderLoad;
-import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.transport.tcp.PortReservations;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.archive.Archive;
@@ -108,7 +108,7 @@ final class AeronClusterGroup implements GroupUnderLoad {
     }
 
     AeronClusterGroup(Setup setup, Acks acks) throws IOException, OperatingFault {
-        ports = LoopbackPorts.draw(setup.memberCount() * PORTS_PER_MEMBER);
+        ports = PortReservations.reservePairs(setup.memberCount() * PORTS_PER_MEMBER);
         String members = members(setup.memberCount());
         Supplier<IdleStrategy> idle =
                 setup.yields() ? YieldingIdleStrategy::new : () -> new BackoffIdleStrategy(10, 5, 1_000, 1_000_000);

@@ -2,7 +2,7 @@ package dev.steppe.benchmarks.peer;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.raft.GroupUnderLoad;
-import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ final class RatisGroup implements GroupUnderLoad {
     RatisGroup(Path directory, int memberCount, Acks acks) throws IOException, OperatingFault {
         this.acks = acks;
         List<RaftPeer> members = new ArrayList<>();
-        for (int port : LoopbackPorts.draw(memberCount)) {
+        for (int port : PortReservations.reservePairs(memberCount)) {
             members.add(RaftPeer.newBuilder()
                     .setId("member-" + port)
                     .setAddress("127.0.0.1:" + port)

@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.raft.GroupUnderLoad;
-import dev.steppe.cluster.LoopbackPorts;
+import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -58,7 +58,7 @@ final class SofaJraftGroup implements GroupUnderLoad {
     SofaJraftGroup(Path directory, int memberCount, boolean isForced, Acks acks) throws IOException, OperatingFault {
         this.acks = acks;
         Configuration members = new Configuration();
-        for (int port : LoopbackPorts.draw(memberCount)) {
+        for (int port : PortReservations.reservePairs(memberCount)) {
             members.addPeer(new PeerId("127.0.0.1", port));
         }
         List<Node> nodes = new ArrayList<>();

@@ -1,7 +1,6 @@
 package dev.steppe.benchmarks.raft;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.cluster.LoopbackPorts;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.ProposalListener;
 import dev.steppe.raft.api.ProposeVerdict;
@@ -20,6 +19,7 @@ import dev.steppe.runtime.SeededEntropy;
 import dev.steppe.runtime.SystemClocks;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.transport.LinkAudit;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.transport.tcp.TcpConfig;
 import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
@@ -226,7 +226,7 @@ public final class SteppeGroup implements GroupUnderLoad {
     }
 
     private static List<Member> members(int voterCount) throws OperatingFault {
-        List<Integer> ports = LoopbackPorts.draw(voterCount);
+        List<Integer> ports = PortReservations.reservePairs(voterCount);
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= voterCount; id++) {
             members.add(new Member(id, "127.0.0.1", ports.get(id - 1)));

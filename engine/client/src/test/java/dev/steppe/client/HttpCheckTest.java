@@ -16,15 +16,11 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP checks of a server that redirects {@code /STATUS/rest} to {@code /rest}. */
 final class HttpCheckTest {
-    private static final String PASSWORD = "only-for-tests";
     private static final Request POST =
             new Request("http", "POST", "", new TreeMap<>(Map.of("host", List.of("shop.test"))), "body", false);
 
@@ -84,7 +79,7 @@ final class HttpCheckTest {
     @Test
     void acceptsAnUnknownCertificateOnlyIfToldTo(@TempDir Path directory) throws Exception {
         HttpsServer secure = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        secure.setHttpsConfigurator(new HttpsConfigurator(selfSigned(directory.resolve("keys.p12"))));
+        secure.setHttpsConfigurator(new HttpsConfigurator(SelfSignedKeys.context(directory.resolve("keys.p12"))));
         secure.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
             exchange.sendResponseHeaders(204, -1);
@@ -101,7 +96,7 @@ final class HttpCheckTest {
 
             System.setProperty(
                     "javax.net.ssl.trustStore", directory.resolve("keys.p12").toString());
-            System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
+            System.setProperty("javax.net.ssl.trustStorePassword", SelfSignedKeys.PASSWORD);
             assertEquals(204, new HttpCheck(POST, 60_000).status(uri));
             URI otherName = URI.create("https://localhost:" + port);
             assertThrows(SSLHandshakeException.class, () -> new HttpCheck(POST, 60_000).status(otherName));
@@ -111,24 +106,6 @@ final class HttpCheckTest {
             System.setProperties(original);
             secure.stop(0);
         }
-    }
-
-    /** Presents a new certificate for 127.0.0.1 and shop.test. */
-    private static SSLContext selfSigned(Path file) throws Exception {
-        String keytool =
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-        List<String> command = new ArrayList<>(List.of(keytool, "-genkeypair", "-keyalg", "EC", "-dname", "CN=shop"));
-        command.addAll(List.of(
-                "-ext", "san=ip:127.0.0.1,dns:shop.test", "-keystore", file.toString(), "-storepass", PASSWORD));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), output);
-        KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
-        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(store, PASSWORD.toCharArray());
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), null, null);
-        return context;
     }
 
     @Test

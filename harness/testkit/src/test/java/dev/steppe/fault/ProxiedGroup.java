@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.cluster.LoopbackPorts;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.ChangeWords;
 import dev.steppe.raft.api.Member;
@@ -26,6 +25,7 @@ import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.transport.LinkAudit;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.Transport;
+import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.transport.tcp.TcpConfig;
 import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
@@ -179,7 +179,7 @@ final class ProxiedGroup implements AutoCloseable {
     }
 
     private Member member(int id) {
-        return new Member(id, LoopbackPorts.HOST, network.portOf(id));
+        return new Member(id, PortReservations.HOST, network.portOf(id));
     }
 
     Server server(int id) {
@@ -214,7 +214,7 @@ final class ProxiedGroup implements AutoCloseable {
     }
 
     MembershipChange.AddLearner learner(int id) {
-        return new MembershipChange.AddLearner(new Membership.Server(id, 0, LoopbackPorts.HOST, network.portOf(id)));
+        return new MembershipChange.AddLearner(new Membership.Server(id, 0, PortReservations.HOST, network.portOf(id)));
     }
 
     /** Makes {@code change}, repeating the request until the group reports it as done. */

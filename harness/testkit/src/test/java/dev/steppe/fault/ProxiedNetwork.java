@@ -1,7 +1,6 @@
 package dev.steppe.fault;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.cluster.LoopbackPorts;
 import dev.steppe.fault.FaultProxy.End;
 import dev.steppe.fault.FaultProxy.Impairment;
 import dev.steppe.fault.FaultProxy.Impairments;
@@ -9,6 +8,7 @@ import dev.steppe.transport.LinkListener;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerPolicy;
 import dev.steppe.transport.Transport;
+import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -25,7 +25,8 @@ import java.util.function.IntFunction;
 final class ProxiedNetwork implements AutoCloseable {
     private static final Impairment CLOGGED = Impairment.endAfter(0, End.CLOG);
 
-    private final List<Integer> ports;
+    private final int memberMaxCount;
+    private final int firstPort;
     private final Map<Pair, FaultProxy> proxies = new ConcurrentSkipListMap<>();
     private final Map<Pair, Impairments> impairments = new TreeMap<>();
 
@@ -42,7 +43,8 @@ final class ProxiedNetwork implements AutoCloseable {
     }
 
     ProxiedNetwork(int memberMaxCount) throws OperatingFault {
-        ports = LoopbackPorts.draw(memberMaxCount);
+        this.memberMaxCount = memberMaxCount;
+        firstPort = PortReservations.reserve(memberMaxCount);
         for (int low = 1; low <= memberMaxCount; low++) {
             for (int high = low + 1; high <= memberMaxCount; high++) {
                 proxies.put(new Pair(low, high), open(addressOf(high)));
@@ -59,11 +61,11 @@ final class ProxiedNetwork implements AutoCloseable {
     }
 
     int portOf(int member) {
-        return ports.get(member - 1);
+        return firstPort + member - 1;
     }
 
     private String addressOf(int member) {
-        return LoopbackPorts.HOST + ":" + portOf(member);
+        return PortReservations.HOST + ":" + portOf(member);
     }
 
     /** The proxy between two members. */
@@ -151,7 +153,7 @@ final class ProxiedNetwork implements AutoCloseable {
         @Override
         public Dialling dial(String address, PeerPolicy expected, LinkListener listener) throws OperatingFault {
             List<Integer> targets = new ArrayList<>();
-            for (int member = 1; member <= ports.size(); member++) {
+            for (int member = 1; member <= memberMaxCount; member++) {
                 if (addressOf(member).equals(address)) {
                     targets.add(member);
                 }

@@ -9,7 +9,9 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -21,6 +23,9 @@ import java.util.stream.IntStream;
  * of tasks and below the ephemeral range.
  */
 public final class PortReservations {
+    /** The address that the ports belong to. */
+    public static final String HOST = "127.0.0.1";
+
     /** Above the ports of well-known servers. */
     static final int FIRST_PORT = 10_240;
     /** Where the dynamic ports of tasks begin. */
@@ -47,6 +52,17 @@ public final class PortReservations {
     /** The first of {@code count} consecutive ports, 1 to 63, that are free for TCP and UDP. */
     public static int reserve(int count) throws OperatingFault {
         return OF_PROCESS.next(count);
+    }
+
+    /**
+     * The first ports of {@code count} pairs: a server listens for its peers on one port, and for requests on the next.
+     */
+    public static List<Integer> reservePairs(int count) throws OperatingFault {
+        List<Integer> ports = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            ports.add(reserve(2));
+        }
+        return List.copyOf(ports);
     }
 
     synchronized int next(int count) throws OperatingFault {

@@ -6,12 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.steppe.agent.tls.CertificateAuthority;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import dev.steppe.client.SelfSignedKeys;
 import dev.steppe.client.files.TaskFiles;
-import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.PemKeyCertOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -335,20 +333,18 @@ final class ArtifactDownloadTest {
 
     @Test
     void anInsecureArtifactDoesNotMakeTheNextOneInsecure() throws Exception {
-        CertificateAuthority.in(scratch).issue("web", new CertificateAuthority.Names("", List.of("127.0.0.1")), 1);
-        Vertx loop = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+        HttpsServer secure = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        secure.setHttpsConfigurator(new HttpsConfigurator(SelfSignedKeys.context(scratch.resolve("keys.p12"))));
+        secure.createContext("/", exchange -> {
+            byte[] page = "page".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, page.length);
+            exchange.getResponseBody().write(page);
+            exchange.close();
+        });
+        secure.start();
         try (TaskFiles taskFiles = new TaskFiles(task);
                 ArtifactFetcher fetcher = new ArtifactFetcher(limits, environment)) {
-            PemKeyCertOptions key = new PemKeyCertOptions()
-                    .setCertPath(scratch.resolve("web.pem").toString())
-                    .setKeyPath(scratch.resolve("web-key.pem").toString());
-            int port = loop.createHttpServer(
-                            new HttpServerOptions().setSsl(true).setKeyCertOptions(key))
-                    .requestHandler(request -> request.response().end("page"))
-                    .listen(0, "127.0.0.1")
-                    .await()
-                    .actualPort();
-            String source = "https://127.0.0.1:" + port + "/page";
+            String source = "https://127.0.0.1:" + secure.getAddress().getPort() + "/page";
             fetcher.fetch(
                     ArtifactDownload.of(new ArtifactRequest(source, "local/", "any", Map.of(), Map.of(), true)),
                     taskFiles);
@@ -356,7 +352,7 @@ final class ArtifactDownloadTest {
             String refusal = refusal(() -> fetcher.fetch(of(source, "local/", "any", Map.of()), taskFiles));
             assertTrue(refusal.contains("certification path"), refusal);
         } finally {
-            loop.close().await();
+            secure.stop(0);
         }
     }
 
