@@ -40,6 +40,9 @@ final class ServiceChecks {
         /** Failures in a row that count for a restart of the task. */
         private int failureCount;
 
+        /** Whether it has neither a probe under way nor a timer. */
+        private boolean isIdle = true;
+
         private CheckResult result;
         private EventLoop.@Nullable Timer timer;
 
@@ -76,17 +79,18 @@ final class ServiceChecks {
                         checks.add(new Watched(service, check, check.task().isEmpty() ? task : check.task())))));
     }
 
-    /** Asks every check now, and again at its interval. Does nothing if they are asked already. */
+    /** Runs every idle check now, and again at its interval. Called after each change of a task. */
     void start() {
-        if (!isActive) {
-            isActive = true;
-            checks.forEach(this::ask);
-        }
+        isActive = true;
+        checks.stream().filter(check -> check.isIdle).forEach(this::ask);
     }
 
     void stop() {
         isActive = false;
-        checks.forEach(check -> parts.loop().cancel(check.timer));
+        for (Watched check : checks) {
+            parts.loop().cancel(check.timer);
+            check.isIdle = true;
+        }
     }
 
     /** Whether all of them pass that must. */
@@ -103,6 +107,11 @@ final class ServiceChecks {
             return;
         }
         TaskRunner runner = tasks.get(watched.task);
+        // Until the task of an earlier client is found, its address is unknown, and the probe would reach the node's.
+        watched.isIdle = runner != null && runner.isResuming() && watched.check.isAtTask();
+        if (watched.isIdle) {
+            return;
+        }
         RunningTask task = runner == null ? null : runner.running().orElse(null);
         TaskRunner scope = runner == null ? tasks.values().iterator().next() : runner;
         Check check;

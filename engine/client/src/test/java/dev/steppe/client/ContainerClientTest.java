@@ -106,8 +106,8 @@ final class ContainerClientTest {
                     "Services": [{
                       "Name": "shop",
                       "PortLabel": "http",
-                      "Checks": [{ "Type": "http", "Path": "/page", "Interval": "1s" },
-                                 { "Type": "tcp", "AddressMode": "driver", "Interval": "1s" }]
+                      "Checks": [{ "Type": "http", "Path": "/page", "Interval": "1s", "Timeout": "30s" },
+                                 { "Type": "tcp", "AddressMode": "driver", "Interval": "1s", "Timeout": "30s" }]
                     }],
                     "Tasks": [{
                       "Name": "main",
@@ -128,12 +128,25 @@ final class ContainerClientTest {
             AllocationId id = fixture.run(job, "web", port);
             fixture.await(id, ClientStatus.RUNNING);
             fixture.awaitOutput(id, "main", "8080\n");
-            fixture.restart(() -> {});
             // The first check may come before the server listens.
-            AllocationUpdate update = fixture.advanceUntil(
+            fixture.advanceUntil(
                     1_000,
-                    () -> fixture.await(id, ClientStatus.RUNNING),
-                    found -> found.checks().stream().allMatch(CheckResult::passes));
+                    () -> fixture.await(id, ClientStatus.RUNNING).checks().stream()
+                            .map(CheckResult::passes)
+                            .toList(),
+                    List.of(true, true)::equals);
+
+            fixture.restart(() -> {});
+            // The clock stands still, so these are the first results of the new client.
+            AllocationUpdate update = fixture.await(
+                    id,
+                    found -> found.checks().stream()
+                                    .filter(check -> check.timeMs() > 0)
+                                    .count()
+                            == 2);
+            assertTrue(
+                    update.checks().stream().allMatch(CheckResult::passes),
+                    update.checks().toString());
             assertTrue(
                     update.checks().get(1).output().endsWith(":8080"),
                     update.checks().toString());
