@@ -62,6 +62,7 @@
     <agrona.version>2.6.0</agrona.version>
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.4.0</awaitility.version>
+    <bcrypt.version>0.10.2</bcrypt.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <fastcsv.version>4.3.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -75,6 +76,7 @@
     <junit.version>5.14.4</junit.version>
     <netty.version>4.2.20.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <re2j.version>1.9</re2j.version>
     <sbe.version>1.38.1</sbe.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
@@ -234,6 +236,21 @@
         <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>at.favre.lib</groupId>
+        <artifactId>bcrypt</artifactId>
+        <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
       </dependency>
       <dependency>
         <groupId>de.siegmar</groupId>

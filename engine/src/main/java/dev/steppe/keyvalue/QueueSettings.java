@@ -39,7 +39,7 @@ public record QueueSettings(
     public static final KeyValueTable<String, ReservationConfig> OF_POOLS =
             new KeyValueTable<>(PREFIX + "pool/", KeyCodec.NAME, RESERVATION, NodePoolDetails::isOwnerGone);
 
-    /** By the name of the namespace, which owns the row. */
+    /** By the name of the namespace. The row has no owner, since an embedded engine stores no namespaces. */
     public static final KeyValueTable<String, Integer> WEIGHTS = new KeyValueTable<>(
             PREFIX + "weight/",
             KeyCodec.NAME,

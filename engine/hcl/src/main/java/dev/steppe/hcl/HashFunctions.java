@@ -1,5 +1,7 @@
 package dev.steppe.hcl;
 
+import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import at.favre.lib.crypto.bcrypt.BCrypt;
 import dev.steppe.hcl.HclValue.Text;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -38,13 +40,7 @@ final class HashFunctions {
         functions.add("sha512", 1, 1, args -> digest(args, "SHA-512"));
         functions.add("uuidv4", 0, 0, args -> new Text(UUID.randomUUID().toString()));
         functions.add("uuidv5", 2, 2, HashFunctions::named);
-        functions.add("bcrypt", 1, 2, args -> {
-            byte[] salt = new byte[Bcrypt.SALT_BYTES];
-            new SecureRandom().nextBytes(salt);
-            int cost = args.count() == 1 ? BCRYPT_COST_DEFAULT : args.whole(1, Bcrypt.COST_MIN, BCRYPT_COST_MAX);
-            args.budget().spend(1L << (cost + 9));
-            return new Text(Bcrypt.hash(args.text(0), cost, salt));
-        });
+        functions.add("bcrypt", 1, 2, HashFunctions::bcrypt);
         functions.add("rsadecrypt", 2, 2, HashFunctions::decrypted);
     }
 
@@ -94,6 +90,15 @@ final class HashFunctions {
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw arguments.fault("cannot decrypt; give it a text in Base64 and the matching RSA key in PEM");
         }
+    }
+
+    /** Only the first 72 bytes of a password count; by default the library would reject a longer password. */
+    private static HclValue bcrypt(Arguments arguments) throws HclFault {
+        int cost = arguments.count() == 1 ? BCRYPT_COST_DEFAULT : arguments.whole(1, BCrypt.MIN_COST, BCRYPT_COST_MAX);
+        arguments.budget().spend(1L << (cost + 9));
+        byte[] hash = BCrypt.with(LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
+                .hash(cost, arguments.text(0).getBytes(StandardCharsets.UTF_8));
+        return new Text(new String(hash, StandardCharsets.US_ASCII));
     }
 
     private static PrivateKey key(String pem) throws GeneralSecurityException {

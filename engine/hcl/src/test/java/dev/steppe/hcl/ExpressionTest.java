@@ -1,5 +1,7 @@
 package dev.steppe.hcl;
 
+import java.util.Arrays;
+import at.favre.lib.crypto.bcrypt.BCrypt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -109,9 +111,14 @@ final class ExpressionTest {
     }
 
     @Test
-    void hashesPasswordsAsOthersDo() {
-        assertEquals(
-                "$2a$04$VPSOV7S18eN2KWGQMs/0R.bWEQkG.0NqFKuTtq2M4FcUz097XGcVa",
-                Bcrypt.hash("x", 4, BcryptSalt.of("VPSOV7S18eN2KWGQMs/0R.")));
+    void hashesTheFirst72BytesOfAPassword() throws Exception {
+        for (String password : List.of("", "x", "é".repeat(35) + "x", "é".repeat(36), "x" + "é".repeat(100))) {
+            String hash = value("bcrypt(\"" + password + "\", 4)").replace("\"", "");
+            byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
+            byte[] counted = Arrays.copyOf(bytes, Math.min(72, bytes.length));
+
+            assertTrue(hash.startsWith("$2a$04$"), hash);
+            assertTrue(BCrypt.verifyer().verify(counted, hash.getBytes(StandardCharsets.US_ASCII)).verified, password);
+        }
     }
 }

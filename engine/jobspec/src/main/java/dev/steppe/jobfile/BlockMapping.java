@@ -201,6 +201,9 @@ final class BlockMapping {
         } else {
             open.members().put(part.member(), new Json.Arr(objects, place));
         }
+        if (!part.kind().isSingle() && open.members().containsKey(part.member())) {
+            names.put(open.members().get(part.member()), open.pathOf(part.name()));
+        }
     }
 
     /** The JSON of one block; null if it could not be read. */
@@ -248,7 +251,7 @@ final class BlockMapping {
         if (part.kind() == Kind.CONDITIONS) {
             Conditions.complete(object.members(), AttributeMapping.place(block.place()));
         } else if (part.kind() == Kind.NETWORKS) {
-            Ports.divide(object.members());
+            Ports.divide(object.members()).forEach(ports -> names.put(ports, path + ".port"));
         }
         return object;
     }

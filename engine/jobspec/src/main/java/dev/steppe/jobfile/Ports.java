@@ -9,9 +9,10 @@ import java.util.Map;
 final class Ports {
     private Ports() {}
 
-    static void divide(Map<String, Json> network) {
+    /** Returns the lists that replace the list of all ports. */
+    static List<Json> divide(Map<String, Json> network) {
         if (!(network.remove("Ports") instanceof Json.Arr ports)) {
-            return;
+            return List.of();
         }
         List<Json> fixed = new ArrayList<>();
         List<Json> dynamic = new ArrayList<>();
@@ -19,11 +20,14 @@ final class Ports {
             Json number = port instanceof Json.Obj object ? object.member("Value") : null;
             (number == null || number.isEmpty() ? dynamic : fixed).add(port);
         }
+        Json fixedList = new Json.Arr(fixed, ports.place());
+        Json dynamicList = new Json.Arr(dynamic, ports.place());
         if (!fixed.isEmpty()) {
-            network.put("ReservedPorts", new Json.Arr(fixed, ports.place()));
+            network.put("ReservedPorts", fixedList);
         }
         if (!dynamic.isEmpty()) {
-            network.put("DynamicPorts", new Json.Arr(dynamic, ports.place()));
+            network.put("DynamicPorts", dynamicList);
         }
+        return List.of(fixedList, dynamicList);
     }
 }

@@ -41,7 +41,8 @@ final class WrittenNames {
                 missing.add(step);
             } else {
                 at = next;
-                path = paths.getOrDefault(next, path);
+                // The reader adds a few fields to the job itself, such as the id from the label.
+                path = paths.getOrDefault(next, path.isEmpty() ? JobBlocks.WRITTEN.getOrDefault(step, "") : path);
             }
         }
         StringBuilder subject = new StringBuilder(path);

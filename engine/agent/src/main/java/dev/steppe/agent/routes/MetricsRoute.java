@@ -61,29 +61,8 @@ final class MetricsRoute {
         List<Gauge> gauges = found.toList();
         return call.query().choice("format", "json", "prometheus").equals("prometheus")
                 ? new HttpServer.Answer(
-                        OK, "text/plain; version=0.0.4; charset=utf-8", Map.of(), Content.of(text(gauges)))
+                        OK, PrometheusText.CONTENT_TYPE, Map.of(), Content.of(PrometheusText.of(gauges)))
                 : Answers.json(OK, json(gauges), call.query(), Map.of());
-    }
-
-    private static String text(List<Gauge> gauges) {
-        StringBuilder text = new StringBuilder();
-        String last = "";
-        for (Gauge gauge : gauges) {
-            if (!gauge.name().equals(last)) {
-                last = gauge.name();
-                text.append("# TYPE ").append(last).append(last.endsWith("_total") ? " counter\n" : " gauge\n");
-            }
-            text.append(last).append('{');
-            String separator = "";
-            for (Map.Entry<String, String> label : gauge.labels().entrySet()) {
-                text.append(separator).append(label.getKey()).append("=\"");
-                text.append(label.getValue().replace("\\", "\\\\").replace("\"", "\\\""));
-                text.append('"');
-                separator = ",";
-            }
-            text.append("} ").append(gauge.value()).append('\n');
-        }
-        return text.toString();
     }
 
     private ObjectNode json(List<Gauge> gauges) {

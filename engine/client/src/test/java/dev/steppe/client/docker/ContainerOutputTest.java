@@ -115,4 +115,27 @@ final class ContainerOutputTest {
                 ByteBuffer.wrap("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nWiki".getBytes(StandardCharsets.UTF_8)));
         assertThrows(IOException.class, cut::end);
     }
+
+    @Test
+    void bodyWithoutLengthLastsUntilTheConnectionEnds() throws IOException {
+        for (String head : List.of("200 OK", "101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp")) {
+            StringBuilder body = new StringBuilder();
+            ResponseDecoder decoder = new ResponseDecoder(bytes -> body.append(StandardCharsets.UTF_8.decode(bytes)));
+            decoder.accept(StandardCharsets.UTF_8.encode("HTTP/1.1 " + head + "\r\n\r\nWiki"));
+            assertEquals("Wiki", body.toString(), head);
+            decoder.accept(StandardCharsets.UTF_8.encode("pedia"));
+            assertEquals(false, decoder.isComplete(), head);
+            decoder.end();
+
+            assertEquals("Wikipedia", body.toString(), head);
+            assertEquals(true, decoder.isComplete(), head);
+        }
+    }
+
+    @Test
+    void rejectsAResponseThatIsNotHttp() {
+        ResponseDecoder decoder = new ResponseDecoder(bytes -> {});
+
+        assertThrows(IOException.class, () -> decoder.accept(StandardCharsets.UTF_8.encode("SSH-2.0\r\n")));
+    }
 }
