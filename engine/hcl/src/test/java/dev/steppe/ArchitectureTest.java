@@ -10,9 +10,10 @@ final class ArchitectureTest extends ArchitectureContract {
             pattern
             """).packages("""
             budget | IO |
+            der    | IO |
             ip     | IO |
             text   | IO |
-            hcl    | IO | budget ip text
+            hcl    | IO | budget der ip text
             """);
     }
 }

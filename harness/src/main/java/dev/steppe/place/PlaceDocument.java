@@ -1,10 +1,9 @@
 package dev.steppe.place;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The answer as a JSON document; see {@code engine/docs/measure/place.md}. Empty members are included. */
 public final class PlaceDocument {
-    private static final ObjectMapper MAPPER = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
     private static final double MILLIONTHS = 1_000_000.0;
 
     private final World world;
@@ -42,7 +40,7 @@ public final class PlaceDocument {
     }
 
     public String text() {
-        ObjectNode root = MAPPER.createObjectNode();
+        ObjectNode root = Jackson.MAPPER.createObjectNode();
         root.put("schema", "steppe/place/v1");
         root.put("status", words(answer.status()));
         ObjectNode queued = root.putObject("queued");
@@ -82,7 +80,7 @@ public final class PlaceDocument {
         ObjectNode remedies = root.putObject("remedies");
         answer.remedies().forEach((group, remedy) -> remedies.put(group, remedy.sentence()));
         try {
-            return MAPPER.writeValueAsString(root);
+            return Jackson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException fault) {
             throw new IllegalStateException("a tree of plain values cannot be written", fault);
         }

@@ -1,7 +1,7 @@
 package dev.steppe.client;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import dev.steppe.codec.BasicCodecs;
 import dev.steppe.codec.JobCodecs;
 import dev.steppe.codec.MalformedBytes;
@@ -9,6 +9,7 @@ import dev.steppe.codec.PlacementCodecs;
 import dev.steppe.codec.ValueCodec;
 import dev.steppe.codec.WireReader;
 import dev.steppe.codec.WireWriter;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.placement.Allocation.Slot;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -37,8 +38,9 @@ final class AllocationStore {
      */
     private static final int SLOT_STEP_BYTES = 4_000;
 
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final ObjectReader PROGRESS = Jackson.MAPPER
+            .readerFor(AllocationProgress.class)
+            .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private static final ValueCodec<AssignedAllocation> CODEC = ValueCodec.of(
             (allocation, out) -> {
@@ -97,7 +99,7 @@ final class AllocationStore {
     void save(AssignedAllocation allocation, AllocationProgress progress) throws IOException {
         String name = allocation.id().toString();
         long sequence = sequences.merge(name, 1L, Long::sum);
-        byte[] json = JSON.writeValueAsBytes(progress);
+        byte[] json = Jackson.MAPPER.writeValueAsBytes(progress);
         byte[] content = new byte[((Long.BYTES + json.length) / SLOT_STEP_BYTES + 1) * SLOT_STEP_BYTES];
         Arrays.fill(content, (byte) ' ');
         ByteBuffer.wrap(content).putLong(sequence).put(json);
@@ -136,7 +138,7 @@ final class AllocationStore {
                 byte[] content = files.read(name, slot).orElse(null);
                 if (content != null) {
                     byte[] json = Arrays.copyOfRange(content, Long.BYTES, content.length);
-                    found.put(ByteBuffer.wrap(content).getLong(), JSON.readValue(json, AllocationProgress.class));
+                    found.put(ByteBuffer.wrap(content).getLong(), PROGRESS.readValue(json));
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.log(Level.WARNING, "an older record of allocation {0} has to do: {1}", name, e);

@@ -1,8 +1,8 @@
 package dev.steppe.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRules;
 import java.io.IOException;
@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the {@link NodeMeta} of a client across restarts. Any thread. */
 final class NodeMetaStore {
     private static final System.Logger LOG = System.getLogger(NodeMetaStore.class.getName());
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final TypeReference<TreeMap<String, @Nullable String>> DYNAMIC = new TypeReference<>() {};
 
     private final ClientMachine machine;
@@ -35,7 +34,7 @@ final class NodeMetaStore {
     /** A damaged file does not keep the client from its running tasks. */
     private static SortedMap<String, @Nullable String> read(Path file) {
         try {
-            return Files.exists(file) ? JSON.readValue(CheckedFile.read(file), DYNAMIC) : new TreeMap<>();
+            return Files.exists(file) ? Jackson.MAPPER.readValue(CheckedFile.read(file), DYNAMIC) : new TreeMap<>();
         } catch (IOException fault) {
             LOG.log(Level.ERROR, "the dynamic metadata of the node is lost; set it again with node meta apply", fault);
             return new TreeMap<>();
@@ -66,7 +65,7 @@ final class NodeMetaStore {
         }
         meta = machine.onHost(
                 () -> {
-                    CheckedFile.write(file, JSON.writeValueAsBytes(changed.dynamic()), true);
+                    CheckedFile.write(file, Jackson.MAPPER.writeValueAsBytes(changed.dynamic()), true);
                     return changed;
                 },
                 changed);

@@ -1,8 +1,8 @@
 package dev.steppe.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import java.io.IOException;
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * The latter are kept in a file. Any thread; a change blocks.
  */
 final class NodeVolumes {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final TypeReference<List<Registered>> LIST = new TypeReference<>() {};
 
     private final ClientConfig config;
@@ -45,7 +44,7 @@ final class NodeVolumes {
         this.declared = declared;
         file = config.directory().resolve("volumes");
         directory = config.directory().resolve("host_volumes");
-        registered = Files.exists(file) ? JSON.readValue(CheckedFile.read(file), LIST) : List.of();
+        registered = Files.exists(file) ? Jackson.MAPPER.readValue(CheckedFile.read(file), LIST) : List.of();
     }
 
     /** {@code node} with the volumes that are there. */
@@ -159,7 +158,7 @@ final class NodeVolumes {
     }
 
     private void save(List<Registered> all) throws IOException {
-        CheckedFile.write(file, JSON.writeValueAsBytes(all), true);
+        CheckedFile.write(file, Jackson.MAPPER.writeValueAsBytes(all), true);
         registered = List.copyOf(all);
     }
 }

@@ -1,11 +1,11 @@
 package dev.steppe.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.template.Template;
 import dev.steppe.client.template.TemplateFault;
 import dev.steppe.client.template.TemplateUses;
+import dev.steppe.jobspec.Jackson;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskTemplate {
     private static final String EXPORT = "export ";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String file;
     private final Template template;
@@ -118,7 +117,7 @@ final class TaskTemplate {
         }
         String inside = value.substring(1, end);
         try {
-            return value.startsWith("'") ? inside : JSON.readValue('"' + inside + '"', String.class);
+            return value.startsWith("'") ? inside : Jackson.MAPPER.readValue('"' + inside + '"', String.class);
         } catch (JsonProcessingException noJson) {
             return inside;
         }

@@ -5,6 +5,7 @@ import dev.steppe.hcl.HclValue.Bool;
 import dev.steppe.hcl.HclValue.Null;
 import dev.steppe.hcl.HclValue.Num;
 import dev.steppe.hcl.HclValue.Text;
+import dev.steppe.text.GoDecimal;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
@@ -177,7 +178,7 @@ final class FormatText {
                 return number.setScale(precision, RoundingMode.HALF_EVEN).toPlainString();
             }
             case 'e', 'E' -> {
-                return inCase(letter, scientific(number, precision + 1));
+                return inCase(letter, GoDecimal.scientific(number, precision + 1));
             }
             case 'g', 'G' -> {
                 return inCase(letter, shortest(number, directive.precision()));
@@ -200,26 +201,7 @@ final class FormatText {
     /** All digits of the number, or {@code precision} of them, with an exponent if that is shorter. */
     private static String shortest(BigDecimal number, int precision) {
         BigDecimal rounded = precision < 0 ? number : number.round(new MathContext(Math.max(1, precision)));
-        BigDecimal stripped = rounded.signum() == 0 ? BigDecimal.ZERO : rounded.stripTrailingZeros();
-        int exponent = stripped.precision() - stripped.scale() - 1;
-        int digits = precision < 0 ? SHORTEST_DIGITS : Math.max(1, precision);
-        if (precision > stripped.precision() && stripped.precision() > exponent) {
-            digits = stripped.precision();
-        }
-        return exponent < -4 || exponent >= digits
-                ? scientific(stripped, stripped.precision())
-                : stripped.toPlainString();
-    }
-
-    /** {@code 1.5e+03} with {@code digits} digits. */
-    private static String scientific(BigDecimal number, int digits) {
-        BigDecimal rounded = number.round(new MathContext(digits, RoundingMode.HALF_EVEN));
-        int exponent = rounded.signum() == 0 ? 0 : rounded.precision() - rounded.scale() - 1;
-        String mantissa = rounded.movePointLeft(exponent)
-                .setScale(digits - 1, RoundingMode.HALF_EVEN)
-                .toPlainString();
-        String power = String.valueOf(Math.abs(exponent));
-        return mantissa + "e" + (exponent < 0 ? "-" : "+") + (power.length() < 2 ? "0" : "") + power;
+        return GoDecimal.general(rounded, precision);
     }
 
     private static String padded(Directive directive, String words) {

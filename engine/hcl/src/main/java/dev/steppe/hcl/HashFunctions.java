@@ -1,7 +1,8 @@
 package dev.steppe.hcl;
 
-import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import at.favre.lib.crypto.bcrypt.BCrypt;
+import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import dev.steppe.der.Der;
 import dev.steppe.hcl.HclValue.Text;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
-import java.security.SecureRandom;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -106,21 +106,7 @@ final class HashFunctions {
         StringBuilder digits = new StringBuilder();
         pem.lines().filter(line -> !line.contains("-----")).forEach(digits::append);
         byte[] key = Base64.getMimeDecoder().decode(digits.toString());
-        byte[] wrapped = isWrapped ? key : element(0x30, OF_RSA, element(0x04, key));
+        byte[] wrapped = isWrapped ? key : Der.sequence(OF_RSA, Der.value(Der.BYTES, key));
         return KeyFactory.getInstance("RSA").generatePrivate(new PKCS8EncodedKeySpec(wrapped));
-    }
-
-    /** An element in DER with a length in two bytes. */
-    private static byte[] element(int tag, byte[]... parts) {
-        int length = 0;
-        for (byte[] part : parts) {
-            length += part.length;
-        }
-        ByteBuffer element =
-                ByteBuffer.allocate(length + 4).put((byte) tag).put((byte) 0x82).putShort((short) length);
-        for (byte[] part : parts) {
-            element.put(part);
-        }
-        return element.array();
     }
 }

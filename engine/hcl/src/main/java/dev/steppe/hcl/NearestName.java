@@ -1,5 +1,6 @@
 package dev.steppe.hcl;
 
+import dev.steppe.base.EditDistance;
 import java.util.Collection;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +26,13 @@ public final class NearestName {
         String nearest = null;
         int least = Integer.MAX_VALUE;
         String word = written.toLowerCase(Locale.ROOT).replace('-', '_');
-        int[][] table = new int[word.length() + 1][MAX_CHARS + 1];
         for (String name : known) {
             String lower = name.length() > MAX_CHARS ? name : name.toLowerCase(Locale.ROOT);
             if (lower.length() > MAX_CHARS) {
                 continue;
             }
             boolean isShortened = word.length() >= SHORTENED_MIN_CHARS && name.startsWith(word);
-            int errors = isShortened ? 1 : distance(word, lower, table);
+            int errors = isShortened ? 1 : EditDistance.withSwaps(word, lower);
             if (errors < least && errors <= Math.max(1, name.length() / 3)) {
                 least = errors;
                 nearest = name;
@@ -45,26 +45,5 @@ public final class NearestName {
     public static String advice(String written, Collection<String> known, String otherwise) {
         String nearest = of(written, known);
         return nearest == null ? "; " + otherwise : "; did you mean " + nearest + "?";
-    }
-
-    /** Letters to insert, remove, replace or swap with their neighbour; overwrites {@code errors}. */
-    private static int distance(String left, String right, int[][] errors) {
-        for (int i = 0; i <= left.length(); i++) {
-            for (int j = 0; j <= right.length(); j++) {
-                if (i == 0 || j == 0) {
-                    errors[i][j] = i + j;
-                    continue;
-                }
-                int replaced = errors[i - 1][j - 1] + (left.charAt(i - 1) == right.charAt(j - 1) ? 0 : 1);
-                errors[i][j] = Math.min(replaced, Math.min(errors[i - 1][j], errors[i][j - 1]) + 1);
-                if (i > 1
-                        && j > 1
-                        && left.charAt(i - 1) == right.charAt(j - 2)
-                        && left.charAt(i - 2) == right.charAt(j - 1)) {
-                    errors[i][j] = Math.min(errors[i][j], errors[i - 2][j - 2] + 1);
-                }
-            }
-        }
-        return errors[left.length()][right.length()];
     }
 }

@@ -5,9 +5,9 @@ import static java.net.HttpURLConnection.HTTP_NO_CONTENT;
 import static java.net.HttpURLConnection.HTTP_OK;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.jobspec.Jackson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -44,7 +44,6 @@ public final class AgentClient {
 
     private static final String BULLET = "\t* ";
     private static final int ERROR_MAX_BYTES = 1 << 20;
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private final HttpClient http;
     private final URI address;
@@ -223,7 +222,7 @@ public final class AgentClient {
             throw refusal(response, method + " " + path);
         }
         try (InputStream content = response.body()) {
-            JsonNode json = MAPPER.readTree(content);
+            JsonNode json = Jackson.MAPPER.readTree(content);
             long index = response.headers().firstValueAsLong("X-Nomad-Index").orElse(0);
             return new Reply(json == null ? MissingNode.getInstance() : json, index);
         } catch (IOException fault) {

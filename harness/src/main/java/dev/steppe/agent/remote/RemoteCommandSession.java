@@ -2,11 +2,11 @@ package dev.steppe.agent.remote;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.jobspec.Jackson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteCommandSession implements WebSocket.Listener {
     private static final int PIECE_BYTES = 8_192;
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private final OutputStream out;
     private final OutputStream err;
@@ -149,7 +148,7 @@ public final class RemoteCommandSession implements WebSocket.Listener {
             String whole = text.toString();
             text.setLength(0);
             try {
-                take(MAPPER.readTree(whole));
+                take(Jackson.MAPPER.readTree(whole));
             } catch (JsonProcessingException malformed) {
                 exit.completeExceptionally(malformed);
             } catch (IOException unwritten) {

@@ -1,12 +1,12 @@
 package dev.steppe.cli.options;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.ReadableFile;
 import dev.steppe.jobfile.JobFileReader;
 import dev.steppe.jobfile.JobFileReading;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Multiregion;
 import java.io.IOException;
@@ -70,7 +70,7 @@ public final class JobFileArgument {
 
     private static ObjectNode parsed(String document) {
         try {
-            return (ObjectNode) new ObjectMapper().readTree(document);
+            return (ObjectNode) Jackson.MAPPER.readTree(document);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a document that was written cannot be read", e);
         }

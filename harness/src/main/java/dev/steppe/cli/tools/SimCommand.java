@@ -1,9 +1,9 @@
 package dev.steppe.cli.tools;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.console.Console;
 import dev.steppe.console.OutputOptions;
 import dev.steppe.console.Range;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.sim.MutantLoader;
 import dev.steppe.sim.Simulation;
 import dev.steppe.sim.region.RegionSimulation;
@@ -166,7 +166,7 @@ public final class SimCommand implements Callable<Integer> {
         document.put("schema", "steppe/sim/v1");
         document.put("world", name());
         tree.forEach((key, value) -> document.put(String.valueOf(key), value));
-        return new ObjectMapper().valueToTree(document).toPrettyString();
+        return Jackson.MAPPER.valueToTree(document).toPrettyString();
     }
 
     private String name() {

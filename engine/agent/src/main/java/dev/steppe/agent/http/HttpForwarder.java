@@ -7,13 +7,13 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.http.HttpStatus.SWITCHING_PROTOCOLS;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.download.ResponseStream;
+import dev.steppe.jobspec.Jackson;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -42,7 +42,6 @@ public final class HttpForwarder {
     /** Marks a request that was passed on; it is not passed on again. */
     static final String HEADER = "X-Steppe-Forwarded";
 
-    private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final int CONNECT_MAX_MS = 5_000;
     private static final int READ_MAX_MS = 1_000;
     private static final int CHANGE_MAX_MS = 30_000;
@@ -207,7 +206,7 @@ public final class HttpForwarder {
 
     private static @Nullable JsonNode json(Buffer body) {
         try {
-            return MAPPER.readTree(body.getBytes());
+            return Jackson.MAPPER.readTree(body.getBytes());
         } catch (IOException e) {
             return null;
         }

@@ -4,13 +4,13 @@ import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Regions;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.job.JobKey;
 import java.io.IOException;
 import java.util.Map;
@@ -34,7 +34,6 @@ public record Call(
         Content body,
         Inputs inputs,
         JsonNode options) {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /** The value of a parameter in the path. */
     public String path(String name) {
@@ -103,7 +102,7 @@ public record Call(
 
     /** Parses JSON; a missing node if there are no bytes. */
     public static JsonNode parsed(byte[] bytes) throws IOException {
-        JsonNode node = MAPPER.readTree(bytes);
+        JsonNode node = Jackson.MAPPER.readTree(bytes);
         return node == null ? MissingNode.getInstance() : node;
     }
 }

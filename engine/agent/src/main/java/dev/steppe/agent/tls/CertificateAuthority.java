@@ -1,6 +1,7 @@
 package dev.steppe.agent.tls;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.der.Der;
 import io.netty.util.NetUtil;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.files.Owner;
+import dev.steppe.jobspec.Jackson;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
@@ -259,7 +260,7 @@ final class ContainerEngine implements AutoCloseable {
 
     /** The engine's summaries of the containers that this driver has started and not removed. */
     List<JsonNode> containers() throws IOException {
-        String filters = EngineClient.JSON.writeValueAsString(Map.of("label", List.of(CLIENT + "=" + owner)));
+        String filters = Jackson.MAPPER.writeValueAsString(Map.of("label", List.of(CLIENT + "=" + owner)));
         Request list = Request.get("/containers/json?all=true&filters=" + EngineClient.encoded(filters));
         List<JsonNode> containers = new ArrayList<>();
         for (JsonNode container : client.ask(list, LIST_MAX_MS)) {

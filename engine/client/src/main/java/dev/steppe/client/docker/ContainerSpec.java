@@ -5,6 +5,7 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.jobspec.Jackson;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -235,7 +236,7 @@ final class ContainerSpec {
     List<Path> sources() {
         List<Path> sources = new ArrayList<>();
         binds.forEach(bind -> sources.add(Path.of(bind.substring(0, bind.indexOf(':')))));
-        for (JsonNode mount : EngineClient.JSON.<JsonNode>valueToTree(mounts)) {
+        for (JsonNode mount : Jackson.MAPPER.<JsonNode>valueToTree(mounts)) {
             if (mount.path("Type").asText().equals("bind")) {
                 sources.add(Path.of(mount.path("Source").asText()));
             }

@@ -1,8 +1,8 @@
 package dev.steppe.client.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.steppe.jobspec.Jackson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #API_MINOR} unless the engine has refused that.
  */
 final class EngineClient {
-    static final ObjectMapper JSON = new ObjectMapper();
     private static final System.Logger LOG = System.getLogger(EngineClient.class.getName());
     /** Requests are written for version 1.44 of the API, and use nothing that 1.40 lacks. */
     private static final int API_MINOR = 44;
@@ -261,7 +260,7 @@ final class EngineClient {
 
     private static JsonNode parsed(byte[] body) throws IOException {
         boolean isJson = body.length > 0 && (body[0] == '{' || body[0] == '[');
-        return isJson ? JSON.readTree(body) : MissingNode.getInstance();
+        return isJson ? Jackson.MAPPER.readTree(body) : MissingNode.getInstance();
     }
 
     private static void refuseFailure(int status, byte[] body) throws IOException {

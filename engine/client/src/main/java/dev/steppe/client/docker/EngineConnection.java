@@ -1,6 +1,7 @@
 package dev.steppe.client.docker;
 
 import dev.steppe.client.docker.EngineClient.Request;
+import dev.steppe.jobspec.Jackson;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -60,7 +61,7 @@ final class EngineConnection implements Closeable {
                 write(buffer.flip());
             }
         } else {
-            byte[] body = request.body() == null ? new byte[0] : EngineClient.JSON.writeValueAsBytes(request.body());
+            byte[] body = request.body() == null ? new byte[0] : Jackson.MAPPER.writeValueAsBytes(request.body());
             ByteBuffer head = head(prefix, request, "application/json", body.length);
             write(ByteBuffer.allocate(head.remaining() + body.length)
                     .put(head)

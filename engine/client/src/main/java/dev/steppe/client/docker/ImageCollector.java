@@ -3,6 +3,7 @@ package dev.steppe.client.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.client.docker.EngineClient.Refused;
 import dev.steppe.client.docker.EngineClient.Request;
+import dev.steppe.jobspec.Jackson;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ final class ImageCollector implements AutoCloseable {
         try {
             if (settings.collectsImages() && Files.exists(file)) {
                 for (JsonNode image :
-                        EngineClient.JSON.readTree(Files.readAllBytes(file)).path("images")) {
+                        Jackson.MAPPER.readTree(Files.readAllBytes(file)).path("images")) {
                     add(new Image(image.path("name").asText(), image.path("id").asText()));
                 }
             }
@@ -209,7 +210,7 @@ final class ImageCollector implements AutoCloseable {
                 .toList();
         try {
             Path next = file.resolveSibling(file.getFileName() + ".next");
-            Files.write(next, EngineClient.JSON.writeValueAsBytes(Map.of("version", 1, "images", images)));
+            Files.write(next, Jackson.MAPPER.writeValueAsBytes(Map.of("version", 1, "images", images)));
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             LOG.log(Level.WARNING, "{0} cannot be written: {1}", file, e);

@@ -1,5 +1,6 @@
 package dev.steppe.client.docker;
 
+import dev.steppe.jobspec.Jackson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -24,7 +25,7 @@ record RegistryLogin(String user, String password, String token, String server) 
         if (isEmpty()) {
             return Map.of();
         }
-        byte[] json = EngineClient.JSON.writeValueAsBytes(
+        byte[] json = Jackson.MAPPER.writeValueAsBytes(
                 Map.of("username", user, "password", password, "identitytoken", token, "serveraddress", server));
         return Map.of("X-Registry-Auth", Base64.getUrlEncoder().encodeToString(json));
     }

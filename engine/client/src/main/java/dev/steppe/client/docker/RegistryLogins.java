@@ -3,6 +3,7 @@ package dev.steppe.client.docker;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.steppe.jobspec.Jackson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -87,7 +88,7 @@ record RegistryLogins(Path file, boolean isFileRequired, String helper, long hel
 
     private static JsonNode parsed(byte[] json, String source) throws IOException {
         try {
-            return EngineClient.JSON.readTree(json);
+            return Jackson.MAPPER.readTree(json);
         } catch (JsonProcessingException quotesTheText) {
             throw new IOException(source + " is not JSON");
         }

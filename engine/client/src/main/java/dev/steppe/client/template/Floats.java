@@ -1,6 +1,7 @@
 package dev.steppe.client.template;
 
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.text.GoDecimal;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -28,13 +29,11 @@ final class Floats {
                     + (precision == SHORTEST ? shortest(exact) : exact.setScale(precision, RoundingMode.HALF_EVEN))
                             .toPlainString();
         } else if (verb == 'e') {
-            return sign
-                    + scientific(precision == SHORTEST ? shortest(exact) : rounded(exact, precision + 1), precision);
+            BigDecimal digits = precision == SHORTEST ? shortest(exact) : exact;
+            return sign + GoDecimal.scientific(digits, precision == SHORTEST ? digits.precision() : precision + 1);
         }
         BigDecimal digits = precision == SHORTEST ? shortest(exact) : rounded(exact, Math.max(1, precision));
-        int exponentMax = precision == SHORTEST ? 6 : Math.max(1, precision);
-        boolean isPlain = exponent(digits) >= -4 && exponent(digits) < exponentMax;
-        return sign + (isPlain ? digits.toPlainString() : scientific(digits, SHORTEST));
+        return sign + GoDecimal.general(digits, precision);
     }
 
     /** JSON has an exponent only for very large and very small numbers, and no zero before its digit. */
@@ -59,20 +58,5 @@ final class Floats {
 
     private static BigDecimal rounded(BigDecimal number, int digitCount) {
         return number.round(new MathContext(digitCount, RoundingMode.HALF_EVEN)).stripTrailingZeros();
-    }
-
-    private static int exponent(BigDecimal number) {
-        return number.precision() - number.scale() - 1;
-    }
-
-    private static String scientific(BigDecimal number, int precision) {
-        String digits = number.unscaledValue().toString();
-        String fraction = digits.substring(1) + "0".repeat(Math.max(0, precision - digits.length() + 1));
-        int exponent = exponent(number);
-        return digits.charAt(0)
-                + (fraction.isEmpty() ? "" : "." + fraction)
-                + (exponent < 0 ? "e-" : "e+")
-                + (Math.abs(exponent) < 10 ? "0" : "")
-                + Math.abs(exponent);
     }
 }

@@ -2,9 +2,10 @@ package dev.steppe.client.template;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import dev.steppe.budget.MeteredText;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.jobspec.Jackson;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads JSON for templates, and writes it with the numbers, escapes and layout of Go. */
 final class JsonForm {
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader JSON =
+            Jackson.MAPPER.readerFor(Object.class).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private final boolean isPretty;
     private final boolean isForHtml;
@@ -34,7 +36,7 @@ final class JsonForm {
                         .filter(code -> code == ',' || code == '[' || code == '{')
                         .count());
         try {
-            return Values.ordered(JSON.readValue(text, Object.class), Number::doubleValue);
+            return Values.ordered(JSON.readValue(text), Number::doubleValue);
         } catch (JsonProcessingException e) { // Its message could quote a secret.
             throw new TemplateFault("reads a text that is no JSON"
                     + (e.getLocation() == null

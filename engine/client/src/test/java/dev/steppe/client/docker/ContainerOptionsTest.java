@@ -11,6 +11,7 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.jobspec.Jackson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +27,7 @@ final class ContainerOptionsTest {
 
     /** Fields of a JSON object, with single quotes. */
     private static <T> Map<String, T> fields(String text, TypeReference<Map<String, T>> type) throws IOException {
-        return EngineClient.JSON.readValue("{" + (text == null ? "" : text.replace('\'', '"')) + "}", type);
+        return Jackson.MAPPER.readValue("{" + (text == null ? "" : text.replace('\'', '"')) + "}", type);
     }
 
     private static JsonNode body(String driver, String node, String task, TaskLaunch.Mount... mounts)
@@ -48,7 +49,7 @@ final class ContainerOptionsTest {
         EngineSettings settings =
                 new EngineSettings(new DriverContext(TASK, fields(node, new TypeReference<Map<String, String>>() {})));
         ContainerDriver reader = driver.equals("docker") ? new DockerDriver() : new PodmanDriver();
-        return EngineClient.JSON.valueToTree(reader.spec(launch, settings).body());
+        return Jackson.MAPPER.valueToTree(reader.spec(launch, settings).body());
     }
 
     @ParameterizedTest

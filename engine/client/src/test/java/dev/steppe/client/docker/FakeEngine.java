@@ -1,6 +1,7 @@
 package dev.steppe.client.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.jobspec.Jackson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.StandardProtocolFamily;
@@ -143,14 +144,14 @@ public final class FakeEngine implements AutoCloseable {
     }
 
     private String pull(String name, String auth) throws IOException {
-        JsonNode login = EngineClient.JSON.readTree(Base64.getUrlDecoder().decode(auth));
+        JsonNode login = Jackson.MAPPER.readTree(Base64.getUrlDecoder().decode(auth));
         logins.add(
                 login.path("username").asText() + ":" + login.path("password").asText());
         if (pullError.isEmpty()) {
             images.put(name, pulledId);
         }
         return response(200, Map.of("status", "Pulling")) + "\n"
-                + EngineClient.JSON.writeValueAsString(Map.of("error", pullError));
+                + Jackson.MAPPER.writeValueAsString(Map.of("error", pullError));
     }
 
     private String image(String name, boolean isDeleted) throws IOException {
@@ -166,7 +167,7 @@ public final class FakeEngine implements AutoCloseable {
 
     private String response(int status, Object body) throws IOException {
         return "HTTP/1.1 " + status + " X\r\nApi-Version: 1." + newestMinor + "\r\nServer: Docker/27.1 (linux)\r\n\r\n"
-                + EngineClient.JSON.writeValueAsString(body);
+                + Jackson.MAPPER.writeValueAsString(body);
     }
 
     @Override

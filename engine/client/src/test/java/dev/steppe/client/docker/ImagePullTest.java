@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.Reclaim;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,7 +146,7 @@ final class ImagePullTest {
                 "{'status': 'Download complete', 'id': 'c'}",
                 "{'status': 'Extracting', 'id': 'c', 'progressDetail': {'current': 1, 'total': 9}}",
                 "{'status': 'Downloading', 'id': 'd', 'progressDetail': {'current': 524288, 'total': 1048576}}")) {
-            progress.accept(EngineClient.JSON.readTree(message.replace('\'', '"')));
+            progress.accept(Jackson.MAPPER.readTree(message.replace('\'', '"')));
         }
         assertEquals("2 of 4 layers, 2.5 of 3.0 MiB", progress.summary());
     }

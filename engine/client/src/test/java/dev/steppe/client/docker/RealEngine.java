@@ -1,5 +1,6 @@
 package dev.steppe.client.docker;
 
+import dev.steppe.jobspec.Jackson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ final class RealEngine {
                 "bin/busybox", Files.readAllBytes(BUSYBOX),
                 "etc/passwd", bytes("root:x:0:0::/:\napp:x:1234:2345::/:\nother:x:1235:2346::/:\n"),
                 "etc/group", bytes("root:x:0:\nstaff:x:50:\n")));
-        byte[] config = EngineClient.JSON.writeValueAsBytes(Map.of(
+        byte[] config = Jackson.MAPPER.writeValueAsBytes(Map.of(
                 "os", "linux",
                 "architecture", System.getProperty("os.arch").replace("aarch64", "arm64"),
                 "config", Map.of("User", "app", "Env", List.of("PATH=/bin", "IMAGE=" + name)),
@@ -45,12 +46,7 @@ final class RealEngine {
         Object manifest =
                 List.of(Map.of("Config", configFile, "RepoTags", List.of(name), "Layers", List.of("layer.tar")));
         return tar(Map.of(
-                "layer.tar",
-                layer,
-                configFile,
-                config,
-                "manifest.json",
-                EngineClient.JSON.writeValueAsBytes(manifest)));
+                "layer.tar", layer, configFile, config, "manifest.json", Jackson.MAPPER.writeValueAsBytes(manifest)));
     }
 
     private static byte[] bytes(String text) {

@@ -1,4 +1,4 @@
-package dev.steppe.agent.tls;
+package dev.steppe.der;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,12 +8,12 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** Writes values in DER, the encoding of certificates. */
-final class Der {
-    static final int BOOLEAN = 0x01;
-    static final int INTEGER = 0x02;
-    static final int BITS = 0x03;
-    static final int BYTES = 0x04;
+/** Writes values in DER, the encoding of certificates and keys. */
+public final class Der {
+    public static final int BOOLEAN = 0x01;
+    public static final int INTEGER = 0x02;
+    public static final int BITS = 0x03;
+    public static final int BYTES = 0x04;
     private static final int OBJECT_ID = 0x06;
     private static final int UTC_TIME = 0x17;
     private static final int GENERAL_TIME = 0x18;
@@ -23,7 +23,8 @@ final class Der {
 
     private Der() {}
 
-    static byte[] value(int tag, byte[] content) {
+    /** A value whose content has fewer than 65,536 bytes. */
+    public static byte[] value(int tag, byte[] content) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);
         int length = content.length;
@@ -38,11 +39,11 @@ final class Der {
         return out.toByteArray();
     }
 
-    static byte[] sequence(byte[]... items) {
+    public static byte[] sequence(byte[]... items) {
         return value(SEQUENCE, joined(items));
     }
 
-    static byte[] joined(byte[]... items) {
+    public static byte[] joined(byte[]... items) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (byte[] item : items) {
             out.writeBytes(item);
@@ -51,7 +52,7 @@ final class Der {
     }
 
     /** An object identifier such as {@code 2.5.29.17}. */
-    static byte[] objectId(String dotted) {
+    public static byte[] objectId(String dotted) {
         String[] numbers = dotted.split("\\.", -1);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(40 * Integer.parseInt(numbers[0]) + Integer.parseInt(numbers[1]));
@@ -67,7 +68,7 @@ final class Der {
         return value(OBJECT_ID, out.toByteArray());
     }
 
-    static byte[] time(Instant instant) {
+    public static byte[] time(Instant instant) {
         OffsetDateTime utc = instant.atOffset(ZoneOffset.UTC);
         boolean isShort = utc.getYear() < GENERAL_TIME_YEAR;
         String form = isShort ? "yyMMddHHmmss'Z'" : "yyyyMMddHHmmss'Z'";
