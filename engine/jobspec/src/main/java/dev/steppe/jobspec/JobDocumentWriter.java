@@ -1,6 +1,5 @@
 package dev.steppe.jobspec;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
@@ -23,7 +22,6 @@ import java.util.SortedMap;
  * kept. Reading the output yields the same job. Durations are in nanoseconds.
  */
 public final class JobDocumentWriter {
-    private static final JsonFactory FACTORY = new JsonFactory();
 
     // Members written from the model; a kept member of the same name must not be written a second time.
     private static final Set<String> OF_JOB = Set.of(
@@ -61,7 +59,7 @@ public final class JobDocumentWriter {
      */
     public static byte[] write(Job job) throws OperatingFault {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator generator = FACTORY.createGenerator(bytes)) {
+        try (JsonGenerator generator = JsonText.FACTORY.createGenerator(bytes)) {
             generator.writeStartObject();
             writeMembers(job, generator);
             generator.writeEndObject();

@@ -24,15 +24,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         subcommands = {ConfigCommand.Explain.class, ConfigCommand.Validate.class},
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
-public final class ConfigCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
-
+public final class ConfigCommand extends ParentCommand {
     /** {@code steppe config explain}. */
     @Command(
             name = "explain",

@@ -19,9 +19,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code steppe log}: inspects the data directory of a stopped server without changing it. Reads every byte that a
@@ -33,15 +31,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         subcommands = {BackupCommand.class, RecoverCommand.class, SkipCommand.class},
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
-public final class LogCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
-
+public final class LogCommand extends ParentCommand {
     @Command(
             name = "inspect",
             description = "Shows the contents of a data directory by segment.",

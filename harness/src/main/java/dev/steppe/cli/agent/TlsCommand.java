@@ -28,15 +28,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         subcommands = TlsCommand.Create.class,
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
-public final class TlsCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
-
+public final class TlsCommand extends ParentCommand {
     /** {@code steppe tls create}. */
     @Command(
             name = "create",
