@@ -1,7 +1,9 @@
 package dev.steppe.release;
 
+import dev.steppe.base.Internal;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
@@ -13,9 +15,12 @@ import java.lang.reflect.WildcardType;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +29,7 @@ import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The signatures that a release offers: those of the types that embedders start from, and of every type that their
@@ -31,29 +37,43 @@ import java.util.stream.Collectors;
  */
 final class ApiSignatures {
     private static final String ROOT = "dev.steppe.";
+
+    /** What the documents of the second release offer; a name that ends with a dot is a package and those below it. */
     private static final List<String> START = List.of(
-            "api.Engine",
+            "api.",
             "server.RegionServer",
             "rank.Scorer",
             "feasible.FeasibilityCheck",
             "region.spi.",
             "raft.api.",
             "raft.node.RaftNode",
+            "raft.recovery.LogBackup",
             "raft.storage.file.FileDirectory",
             "transport.tcp.TcpTransport",
-            "check.scheduling.");
+            "client.ClientRuntime",
+            "client.driver.",
+            "check.scheduling.",
+            "sim.region.RolloutWatcherContract");
 
-    /** Types that the entry points expose for tests of the log only. */
-    private static final Set<String> INTERNAL = Set.of("raft.node.NodeInspection");
+    /** Packages and types that public signatures reach, but that only Steppe itself and its tests can use. */
+    private static final List<String> INTERNAL =
+            List.of("applier.", "command.", "raft.node.NodeInspection", "state.page.");
 
     private final TreeMap<String, Class<?>> types = new TreeMap<>();
     private final Deque<Class<?>> unread = new ArrayDeque<>();
 
     private ApiSignatures() {}
 
-    /** Writes the file that {@link ReleasedApiTest} reads. Takes the program's jar of that release. */
+    /**
+     * Prints a file for {@link ReleasedApiTest}. The arguments are the program's jar of that release, and the files of
+     * the earlier releases, whose lines are left out.
+     */
     public static void main(String[] args) throws IOException, ClassNotFoundException {
         Path jar = Path.of(args[0]);
+        Set<String> earlier = new TreeSet<>();
+        for (int i = 1; i < args.length; i++) {
+            earlier.addAll(Files.readAllLines(Path.of(args[i])));
+        }
         ApiSignatures signatures = new ApiSignatures();
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         try (URLClassLoader loader =
@@ -61,22 +81,22 @@ final class ApiSignatures {
                 JarFile file = new JarFile(jar.toFile())) {
             for (String name : file.stream().map(JarEntry::getName).sorted().toList()) {
                 String type = name.replace('/', '.').replaceFirst("\\.class$", "");
-                if (name.endsWith(".class") && isStart(type)) {
+                if (name.endsWith(".class") && isAmong(START, type)) {
                     signatures.add(Class.forName(type, false, loader));
                 }
             }
             signatures.follow();
-            signatures.types.values().forEach(type -> of(type).forEach(out::println));
+            signatures.types.values().stream()
+                    .flatMap(type -> of(type).stream())
+                    .filter(line ->
+                            !earlier.contains(line) && INTERNAL.stream().noneMatch(name -> line.contains(ROOT + name)))
+                    .forEach(out::println);
         }
     }
 
-    private static boolean isStart(String type) {
-        return type.startsWith(ROOT)
-                && !type.endsWith("package-info")
-                && START.stream().anyMatch(start -> {
-                    String name = type.substring(ROOT.length());
-                    return start.endsWith(".") ? name.startsWith(start) : name.equals(start);
-                });
+    private static boolean isAmong(List<String> names, String type) {
+        return names.stream()
+                .anyMatch(name -> name.endsWith(".") ? type.startsWith(ROOT + name) : type.equals(ROOT + name));
     }
 
     /** The lines of one type. */
@@ -142,63 +162,73 @@ final class ApiSignatures {
         return Arrays.stream(types).map(Class::getName).collect(Collectors.joining(", ", "(", ")"));
     }
 
+    static boolean isInternal(AnnotatedElement element) {
+        return element.isAnnotationPresent(Internal.class);
+    }
+
+    /** Whether this is a type of Steppe that other packages can name. */
+    static boolean isOffered(Class<?> type) {
+        return type.getName().startsWith(ROOT) && isOffered(type.getModifiers());
+    }
+
     private static boolean isOffered(int modifiers) {
         return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
     }
 
-    private void follow() {
-        for (Class<?> type = unread.poll(); type != null; type = unread.poll()) {
-            add(type.getGenericSuperclass());
-            Arrays.stream(type.getGenericInterfaces()).forEach(this::add);
-            add(type.getDeclaringClass());
-            Arrays.stream(type.getDeclaredClasses()).forEach(this::add);
-            for (Method method : type.getDeclaredMethods()) {
-                if (isOffered(method.getModifiers())) {
-                    add(method.getGenericReturnType());
-                    Arrays.stream(method.getGenericParameterTypes()).forEach(this::add);
-                    Arrays.stream(method.getGenericExceptionTypes()).forEach(this::add);
-                }
-            }
-            for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-                if (isOffered(constructor.getModifiers())) {
-                    Arrays.stream(constructor.getGenericParameterTypes()).forEach(this::add);
-                }
-            }
-            for (Field field : type.getDeclaredFields()) {
-                if (isOffered(field.getModifiers())) {
-                    add(field.getGenericType());
-                }
+    /** The public types of Steppe that the signatures of one type name, with its enclosing and nested types. */
+    static Set<Class<?>> namedBy(Class<?> type) {
+        List<Type> named = new ArrayList<>();
+        named.add(type.getGenericSuperclass());
+        Collections.addAll(named, type.getGenericInterfaces());
+        named.add(type.getDeclaringClass());
+        Collections.addAll(named, type.getDeclaredClasses());
+        for (Method method : type.getDeclaredMethods()) {
+            if (isOffered(method.getModifiers()) && !isInternal(method)) {
+                named.add(method.getGenericReturnType());
+                Collections.addAll(named, method.getGenericParameterTypes());
+                Collections.addAll(named, method.getGenericExceptionTypes());
             }
         }
+        for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+            if (isOffered(constructor.getModifiers())) {
+                Collections.addAll(named, constructor.getGenericParameterTypes());
+            }
+        }
+        for (Field field : type.getDeclaredFields()) {
+            if (isOffered(field.getModifiers())) {
+                named.add(field.getGenericType());
+            }
+        }
+        return named.stream()
+                .flatMap(ApiSignatures::classesIn)
+                .filter(ApiSignatures::isOffered)
+                .collect(Collectors.toSet());
     }
 
-    private void add(Type type) {
+    private static Stream<Class<?>> classesIn(Type type) {
         if (type instanceof ParameterizedType generic) {
-            add(generic.getRawType());
-            Arrays.stream(generic.getActualTypeArguments()).forEach(this::add);
+            return Stream.concat(Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()))
+                    .flatMap(ApiSignatures::classesIn);
         } else if (type instanceof GenericArrayType array) {
-            add(array.getGenericComponentType());
+            return classesIn(array.getGenericComponentType());
         } else if (type instanceof WildcardType wildcard) {
-            Arrays.stream(wildcard.getUpperBounds()).forEach(this::add);
-            Arrays.stream(wildcard.getLowerBounds()).forEach(this::add);
+            return Stream.concat(Stream.of(wildcard.getUpperBounds()), Stream.of(wildcard.getLowerBounds()))
+                    .flatMap(ApiSignatures::classesIn);
         } else if (type instanceof Class<?> plain) {
-            add(plain);
+            return plain.isArray() ? classesIn(plain.getComponentType()) : Stream.of(plain);
+        }
+        return Stream.empty();
+    }
+
+    private void follow() {
+        for (Class<?> type = unread.poll(); type != null; type = unread.poll()) {
+            namedBy(type).forEach(this::add);
         }
     }
 
     private void add(Class<?> type) {
-        if (type == null) {
-            return;
-        }
-        Class<?> element = type;
-        while (element.isArray()) {
-            element = element.getComponentType();
-        }
-        if (element.getName().startsWith(ROOT)
-                && isOffered(element.getModifiers())
-                && !INTERNAL.contains(element.getName().substring(ROOT.length()))
-                && types.putIfAbsent(element.getName(), element) == null) {
-            unread.add(element);
+        if (isOffered(type) && !isAmong(INTERNAL, type.getName()) && types.putIfAbsent(type.getName(), type) == null) {
+            unread.add(type);
         }
     }
 }

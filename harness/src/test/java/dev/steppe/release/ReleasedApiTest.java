@@ -17,17 +17,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A program compiled against the first release links against this one. {@link ApiSignatures} wrote the file from that
- * release; it never changes, and a replaced name stays as deprecated.
+ * A program compiled against an earlier release links against this one. {@link ApiSignatures} wrote each file from the
+ * jar of a release (0 is e3bee49, 1 is 45d43702), with the lines that the release added. The files never change, and a
+ * replaced name stays as deprecated.
  */
 final class ReleasedApiTest {
-    private static final String FILE = "released-api-0.txt";
+    static final int NEWEST = 1;
 
-    private static Map<String, Set<String>> released() throws IOException {
-        TreeMap<String, Set<String>> types = new TreeMap<>();
-        try (InputStream in = ReleasedApiTest.class.getResourceAsStream(FILE)) {
+    /** The lines of a release and its predecessors, by type. */
+    static Map<String, Set<String>> released(int release) throws IOException {
+        Map<String, Set<String>> types = release == 0 ? new TreeMap<>() : released(release - 1);
+        try (InputStream in = ReleasedApiTest.class.getResourceAsStream("released-api-" + release + ".txt")) {
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
                 if (!line.isEmpty()) {
                     types.computeIfAbsent(line.substring(0, line.indexOf(' ')), name -> new TreeSet<>())
@@ -45,8 +49,8 @@ final class ReleasedApiTest {
     @Test
     void keepsEveryTypeAndMember() throws IOException {
         List<String> gone = new ArrayList<>();
-        Map<String, Set<String>> released = released();
-        assertTrue(released.size() > 200, "the file is whole: " + released.size());
+        Map<String, Set<String>> released = released(NEWEST);
+        assertTrue(released.size() > 400, "the files are whole: " + released.size());
         released.forEach((name, lines) -> {
             try {
                 Set<String> today = ApiSignatures.of(type(name));
@@ -59,10 +63,11 @@ final class ReleasedApiTest {
     }
 
     /** Interfaces that embedders implement get no new abstract methods. */
-    @Test
-    void addsNoAbstractMethodToAnInterface() throws IOException, ClassNotFoundException {
+    @ParameterizedTest
+    @ValueSource(ints = {0, NEWEST})
+    void addsNoAbstractMethodToAnInterface(int release) throws IOException, ClassNotFoundException {
         List<String> added = new ArrayList<>();
-        for (Map.Entry<String, Set<String>> entry : released().entrySet()) {
+        for (Map.Entry<String, Set<String>> entry : released(release).entrySet()) {
             Class<?> type = type(entry.getKey());
             if (type.isSealed() || !Modifier.isAbstract(type.getModifiers())) {
                 continue;
