@@ -1,5 +1,6 @@
 package dev.steppe.feasible;
 
+import dev.steppe.base.Api;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Error} while a plan is applied stops the server.
  */
 @FunctionalInterface
+@Api
 public interface FeasibilityCheck {
     /** Why the node cannot run the group, as a short text by which rejected nodes are counted; null if it can. */
     @Nullable

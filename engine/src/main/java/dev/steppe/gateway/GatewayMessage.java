@@ -1,5 +1,7 @@
 package dev.steppe.gateway;
 
+import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.command.Command;
 import dev.steppe.model.job.Job;
@@ -16,6 +18,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** A message between a client and a server. */
+@Api
 public sealed interface GatewayMessage {
     /** Chosen by the client, unique on its link; returned in the answer. */
     long requestId();
@@ -434,6 +437,7 @@ public sealed interface GatewayMessage {
     record Shutdown(long requestId, boolean skipsDelay) implements Answer {}
 
     /** The allocations that may have the data of a new one, the nearest first. */
+    @Internal
     record Predecessors(long requestId, List<Predecessor> predecessors) implements Answer {
         /** Takes an ordered copy. */
         public Predecessors {
@@ -442,6 +446,7 @@ public sealed interface GatewayMessage {
     }
 
     /** {@code forcedIndex}: where the latest {@link Collect} of this leader has ended; 0 = there was none. */
+    @Internal
     record Disks(long requestId, List<AllocationId> collectedIds, List<AwaitedDisk> awaited, long forcedIndex)
             implements Answer {
         /** Takes ordered copies. */

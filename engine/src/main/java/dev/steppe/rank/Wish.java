@@ -1,5 +1,6 @@
 package dev.steppe.rank;
 
+import dev.steppe.base.Api;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param mayPreempt whether less important allocations may be preempted
  * @param canary whether the allocation runs beside the serving version, and replaces it on promotion
  */
+@Api
 public record Wish(
         JobVersion version,
         TaskGroup group,

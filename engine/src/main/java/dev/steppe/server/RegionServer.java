@@ -2,6 +2,7 @@ package dev.steppe.server;
 
 import dev.steppe.api.DryRun;
 import dev.steppe.archive.Archive;
+import dev.steppe.base.Api;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
 import dev.steppe.gateway.GatewayMessage;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * requests, ends its threads and releases its directory, so that it can be opened again. The halt switch of its
  * {@link ServerWorld} is pressed at once.
  */
+@Api
 public final class RegionServer implements AutoCloseable {
     /** How long the fault callback waits for the threads to end: one of them may hang in a device. */
     private static final long END_WAIT_MS = 1_000;

@@ -1,6 +1,7 @@
 package dev.steppe.server;
 
 import dev.steppe.applier.ApplierConfig;
+import dev.steppe.base.Api;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param watcher settings passed to the rollout watcher, uninterpreted
  * @param watcherName the name of the rollout watcher's provider; empty = the default one
  */
+@Api
 public record ServerConfig(
         RaftConfig raft,
         Path directory,
@@ -85,7 +87,8 @@ public record ServerConfig(
      *
      * @param planners planners of this server, 0..64; 0 = none even while it leads
      * @param heartbeatMs the longest time between two heartbeats of a node, unless there are many nodes; after twice
-     *     this time without one the node is down ({@code engine/docs/operate/nodes.md#heartbeats}). 0 = nodes never time out
+     *     this time without one the node is down ({@code engine/docs/operate/nodes.md#heartbeats}). 0 = nodes never
+     *     time out
      * @param closing when a node on which plans keep failing becomes ineligible
      * @param retention how long ended rows are kept
      * @param history how many allocations can still be looked up after their removal; equal on all servers of a region

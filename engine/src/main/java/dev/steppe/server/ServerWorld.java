@@ -1,5 +1,6 @@
 package dev.steppe.server;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.Entropy;
 import dev.steppe.gateway.VariableReader;
 import dev.steppe.runtime.HaltSwitch;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param declaresNamespaces whether this server makes its region refuse jobs in namespaces that nobody created; the
  *     region then does so for good
  */
+@Api
 public record ServerWorld(
         NanoClock clock,
         EpochClock wallClock,

@@ -7,13 +7,14 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
-            applier client client.driver client.link client.session codec command feasible fsm gateway
+            api applier client client.driver client.link client.session codec command feasible fsm gateway
             jobspec leader model.config model.job model.job.need model.job.policy model.node model.placement
             model.retention model.rollout multiregion planner raft.api raft.api.machine raft.core raft.log
             raft.message raft.node raft.node.flight raft.quorum raft.snapshot
             raft.storage.memory rank region region.spi runtime server.planning state state.proposal
             transport transport.memory
             """).packages("""
+            check.driver     | IO |
             check.scheduling | IO |
             fault            | IO |
             check            | IO | fault

@@ -1,5 +1,6 @@
 package dev.steppe.runtime;
 
+import dev.steppe.base.Api;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,6 +9,7 @@ import java.util.List;
  * decides what happens to the process. Any thread; must tolerate repeated calls, and must not wait for the server.
  */
 @FunctionalInterface
+@Api
 public interface HaltSwitch {
     /** Exit code after a broken invariant or an unexpected exception. */
     int BROKEN = 70;

@@ -1,11 +1,13 @@
 package dev.steppe.runtime;
 
+import dev.steppe.base.Api;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** What a thread does while its agents have no work. */
+@Api
 public enum IdleChoice {
     /**
      * Spins, then yields, then parks up to 1 ms: the default. A {@link WakeableAgent} is woken by its signal; for other

@@ -1,10 +1,12 @@
 package dev.steppe.runtime;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.Entropy;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 
 /** Pseudo-random numbers from a seed: the same seed gives the same numbers on every platform. Owned by one thread. */
+@Api
 public final class SeededEntropy implements Entropy {
     private final SplittableRandom random;
 

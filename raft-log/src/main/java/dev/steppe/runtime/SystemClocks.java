@@ -1,5 +1,6 @@
 package dev.steppe.runtime;
 
+import dev.steppe.base.Api;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -9,6 +10,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * The clocks of the platform. The code that assembles a server passes them to the agents; deterministic components get
  * times as numbers.
  */
+@Api
 public final class SystemClocks {
     private SystemClocks() {}
 

@@ -1,8 +1,11 @@
 package dev.steppe.runtime;
 
+import dev.steppe.base.Api;
+
 /**
  * How agents are distributed over threads; configuration, as in Aeron. The agents are the same objects in every layout.
  */
+@Api
 public enum ThreadLayout {
     /** One thread for each agent: large servers. */
     DEDICATED,

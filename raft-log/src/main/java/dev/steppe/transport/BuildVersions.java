@@ -1,5 +1,7 @@
 package dev.steppe.transport;
 
+import dev.steppe.base.Internal;
+
 /**
  * What a build supports, as announced to every peer: a range of message versions and a level of replicated state. In a
  * greeting 8 bytes, little-endian: oldest version u16, newest version u16, level i32. All zeros stand for builds of
@@ -9,6 +11,7 @@ package dev.steppe.transport;
  * @param newestVersion highest supported message version, no less than {@code oldestVersion}
  * @param level highest supported level of replicated state; 0 or more
  */
+@Internal
 public record BuildVersions(int oldestVersion, int newestVersion, int level) {
     /** A build that supports version 0 only. */
     static final BuildVersions OLDEST = new BuildVersions(0, 0, 0);

@@ -1,5 +1,6 @@
 package dev.steppe.transport;
 
+import dev.steppe.base.Internal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import org.agrona.DirectBuffer;
  *     characters; empty if unknown
  * @param frameMaxBytes longest frame that it accepts, 1 or more; 0 if unknown
  */
+@Internal
 public record Endpoint(String address, int frameMaxBytes) {
     /** Announces nothing. */
     public static final Endpoint SILENT = new Endpoint("", 0);

@@ -1,5 +1,6 @@
 package dev.steppe.transport;
 
+import dev.steppe.base.Internal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
@@ -14,6 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Owned by one thread. After a bad frame, or once the sink is closed, all further bytes are discarded.
  */
+@Internal
 public final class FrameDecoder {
     /** Largest buffer for partial frames that is kept for reuse. */
     private static final int KEPT_MAX_BYTES = 256 << 10;

@@ -1,5 +1,6 @@
 package dev.steppe.transport;
 
+import dev.steppe.base.Internal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
@@ -17,6 +18,7 @@ import java.util.zip.CRC32C;
  *
  * The checksum covers the length, so that a corrupted length is detected as well.
  */
+@Internal
 public final class FrameLayout {
     /** Offset of the checksum. */
     public static final int CRC_OFFSET = 0;

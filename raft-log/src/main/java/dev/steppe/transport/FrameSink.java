@@ -1,8 +1,10 @@
 package dev.steppe.transport;
 
+import dev.steppe.base.Internal;
 import org.agrona.DirectBuffer;
 
 /** Receives the frames of one connection. Called by the thread that feeds the {@link FrameDecoder}. */
+@Internal
 public interface FrameSink {
     /** The result of offering a frame. */
     enum Verdict {

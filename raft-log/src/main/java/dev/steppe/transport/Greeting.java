@@ -1,5 +1,6 @@
 package dev.steppe.transport;
 
+import dev.steppe.base.Internal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,7 @@ import org.agrona.DirectBuffer;
  *     not contain it
  * @param endpoint the address and frame limit of the sender; {@link Endpoint#SILENT} in a greeting of version 0
  */
+@Internal
 public record Greeting(
         PeerIdentity identity,
         String lane,

@@ -1,5 +1,6 @@
 package dev.steppe.transport;
 
+import dev.steppe.base.Internal;
 import dev.steppe.base.Invariant;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the connection's thread. Ends with {@link Step.Up}, {@link Step.Refuse}, {@link Step.Refused} or
  * {@link Step.Bad}; after that no frame may be passed in.
  */
+@Internal
 public final class Handshake {
     private static final int SENTENCE_MAX_BYTES = 512;
 

@@ -9,7 +9,9 @@
  * <p>Not here: the meaning of frames ({@code raft.message}), sockets ({@code transport.tcp}), the simulated network
  * ({@code transport.memory}). Holds no state.
  */
+@Api
 @NullMarked
 package dev.steppe.transport;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
 import dev.steppe.client.files.ConfinedDirectory;
 import dev.steppe.client.files.ConfinedDirectory.Location;
 import dev.steppe.client.files.TaskFiles;
@@ -18,6 +19,7 @@ import java.util.List;
  * Reads the files of an allocation for people. The client may have more rights than the tasks that wrote them, so no
  * path leads out of the allocation, and none to the secrets of a task. Any thread.
  */
+@Api
 public final class AllocationFiles {
     private static final Path SECRETS = Path.of("secrets");
     private static final int ENTRIES_MAX = 20_000;

@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param tasks by name
  * @param checks of all services
  */
+@Api
 public record AllocationUpdate(
         AllocationId id,
         ClientStatus status,

@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
@@ -19,6 +20,7 @@ import java.util.List;
  * @param after allocations of this client that must have ended before it starts; those that hold the same ports, cores
  *     or devices need not be listed
  */
+@Api
 public record AssignedAllocation(
         AllocationId id, Slot slot, Job job, long jobVersion, long deploymentId, Held held, List<AllocationId> after) {
     /** Takes a copy without the other groups; refuses a job without the slot's group. */

@@ -1,5 +1,7 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
+
 /**
  * The latest answer of a check.
  *
@@ -9,6 +11,7 @@ package dev.steppe.client;
  * @param timeMs wall clock; 0 = it has not run yet
  * @param isIgnored whether deployments go on regardless of it
  */
+@Api
 public record CheckResult(String service, String check, boolean passes, String output, long timeMs, boolean isIgnored) {
     /** Of a check that deployments wait for. */
     public CheckResult(String service, String check, boolean passes, String output, long timeMs) {

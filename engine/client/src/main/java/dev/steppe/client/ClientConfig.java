@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
 import dev.steppe.model.job.Resources;
 import dev.steppe.runtime.SystemClocks;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.agrona.concurrent.NanoClock;
  * @param nanoClock for timers
  * @param epochClock for times that people read
  */
+@Api
 public record ClientConfig(
         Path directory,
         String region,

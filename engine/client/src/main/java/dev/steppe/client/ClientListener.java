@@ -1,5 +1,7 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.model.placement.AllocationId;
 import java.util.Map;
@@ -8,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Connects a client with its servers: receives what it has to report, and answers its questions. */
+@Api
 public interface ClientListener {
     /**
      * An allocation has changed. Called on the client's own thread, so it must not block. After a restart every known
@@ -32,6 +35,7 @@ public interface ClientListener {
     }
 
     /** Who knows about the files of ended allocations. */
+    @Internal
     default DiskPeers disks() {
         return DiskPeers.NONE;
     }

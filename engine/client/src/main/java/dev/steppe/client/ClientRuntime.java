@@ -1,5 +1,7 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.artifact.ArtifactFetcher;
 import dev.steppe.client.driver.DriverStatus;
@@ -29,12 +31,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs allocations on this machine. Closing it leaves the tasks running; the next client with the same directory finds
  * them, also after a crash, and reports what happened meanwhile. Any thread may call it; reports arrive on its own.
  */
+@Api
 public final class ClientRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ClientRuntime.class.getName());
     /** Between two looks at the machine. */
@@ -101,6 +105,13 @@ public final class ClientRuntime implements AutoCloseable {
      */
     public static ClientRuntime open(ClientConfig config, Node declared, ClientListener listener)
             throws OperatingFault {
+        return openWithDrivers(config, declared, listener, name -> true);
+    }
+
+    /** Opens a client that has only the drivers whose names are selected. It never opens the other drivers. */
+    public static ClientRuntime openWithDrivers(
+            ClientConfig config, Node declared, ClientListener listener, Predicate<String> isSelected)
+            throws OperatingFault {
         for (Map.Entry<String, ClientConfig.Volume> volume : config.volumes().entrySet()) {
             if (!Files.exists(volume.getValue().path())) {
                 throw new OperatingFault("the host volume \"" + volume.getKey() + "\" is at "
@@ -108,7 +119,7 @@ public final class ClientRuntime implements AutoCloseable {
             }
         }
         try {
-            return open(config, declared, listener, LocalMachine.open(config));
+            return open(config, declared, listener, LocalMachine.open(config, isSelected));
         } catch (MissingAddressException e) {
             throw new OperatingFault(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
@@ -117,6 +128,7 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     /** Opens a client on any machine, such as a simulated one. The client closes it, also if it cannot be opened. */
+    @Internal
     public static ClientRuntime open(ClientConfig config, Node declared, ClientListener listener, ClientMachine machine)
             throws IOException {
         boolean isOpen = false;
@@ -221,6 +233,7 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     /** Collects ended allocations, and sends their data to replacements. */
+    @Internal
     public ClientDisk disk() {
         return new ClientDisk(parts, allocations);
     }
@@ -313,6 +326,7 @@ public final class ClientRuntime implements AutoCloseable {
     /**
      * What the running tasks of an allocation have used lately, by name; may take half a second. Empty if none runs.
      */
+    @Internal
     public CompletionStage<SortedMap<String, Measurement<TaskStats>>> measureTasks(AllocationId id) {
         return call(() -> {
                     Map<AllocationId, SortedMap<String, RunningTask>> running = allocations.running();
@@ -326,6 +340,7 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     /** What this machine has used lately; may take half a second. */
+    @Internal
     public CompletionStage<Measurement<MachineCounters>> measureMachine() {
         return call(usage::machine).thenCompose(Function.identity());
     }
@@ -371,6 +386,7 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     /** The metadata of the node. */
+    @Internal
     public NodeMeta meta() {
         return meta.current();
     }
@@ -382,6 +398,7 @@ public final class ClientRuntime implements AutoCloseable {
      * @param changes null removes a key
      * @return fails with an {@link OperatingFault} as its cause if a change is invalid; then none is applied
      */
+    @Internal
     public CompletionStage<NodeMeta> applyMeta(Map<String, @Nullable String> changes) {
         return work(() -> meta.apply(node(), changes))
                 .thenCompose(changed -> call(() -> {

@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
 import dev.steppe.client.artifact.ArtifactLimits;
 import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.fingerprint.MachineConfig;
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param killTimeoutMaxMs the limit of each task's {@code kill_timeout}
  * @param view what isolated tasks see of the machine; the client's directory is hidden in any case
  */
+@Api
 public record ClientSettings(
         MachineConfig machine,
         Set<String> disabledDrivers,

@@ -1,5 +1,7 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
+
 /**
  * When a client deletes the files of ended allocations, and how long it tries to fetch those of a predecessor.
  *
@@ -10,6 +12,7 @@ package dev.steppe.client;
  * @param deletionsMax allocations that are deleted at a time
  * @param migrationTimeoutMs how long the node that has the data may be out of reach
  */
+@Api
 public record DiskConfig(
         long intervalMs,
         double bytesMaxPercent,

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /** The drivers of a client, found by {@link ServiceLoader}. Any thread. */
 final class DriverSet implements AutoCloseable {
@@ -37,11 +38,14 @@ final class DriverSet implements AutoCloseable {
         this.disabled = disabled;
     }
 
-    /** Opens all drivers, each with its own directory. One that fails is left out, and logged. */
-    static DriverSet open(ClientConfig config) throws OperatingFault {
+    /** Opens the selected drivers, each with its own directory. One that fails is left out, and logged. */
+    static DriverSet open(ClientConfig config, Predicate<String> isSelected) throws OperatingFault {
         DriverSet set = new DriverSet(config.settings().disabledDrivers());
         MachineView view = config.settings().view().hiding(List.of(config.directory()));
         for (TaskDriver driver : ServiceLoader.load(TaskDriver.class, DriverSet.class.getClassLoader())) {
+            if (!isSelected.test(driver.name())) {
+                continue;
+            }
             try {
                 Path directory = Files.createDirectories(
                         config.directory().resolve("drivers").resolve(driver.name()));

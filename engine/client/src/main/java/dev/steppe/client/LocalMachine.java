@@ -19,6 +19,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** The machine on which this process runs. Holds the lock of the client's directory until it is closed. */
 final class LocalMachine implements ClientMachine {
@@ -37,21 +38,22 @@ final class LocalMachine implements ClientMachine {
     private final ExecutorService transfers = unboundedPool("steppe-transfer");
     private final List<ExecutorService> pools = new CopyOnWriteArrayList<>(List.of(serviceCallers, transfers));
 
-    private LocalMachine(ClientConfig config, DirectoryLock lock) throws IOException, OperatingFault {
+    private LocalMachine(ClientConfig config, Predicate<String> isSelected, DirectoryLock lock)
+            throws IOException, OperatingFault {
         this.lock = lock;
         directory = config.directory();
         Path files = Files.createDirectories(directory.resolve("allocations"));
         Files.setPosixFilePermissions(files, PosixFilePermissions.fromString("rwx--x--x"));
         records = new RecordDirectory(directory.resolve("state"));
-        drivers = DriverSet.open(config);
+        drivers = DriverSet.open(config, isSelected);
         loop = new ThreadLoop("steppe-client", config.nanoClock());
     }
 
-    /** Creates and locks the client's directory, and opens the drivers. */
-    static LocalMachine open(ClientConfig config) throws IOException, OperatingFault {
+    /** Creates and locks the client's directory, and opens the selected drivers. */
+    static LocalMachine open(ClientConfig config, Predicate<String> isSelected) throws IOException, OperatingFault {
         DirectoryLock lock = DirectoryLock.take(Files.createDirectories(config.directory()));
         try {
-            return new LocalMachine(config, lock);
+            return new LocalMachine(config, isSelected, lock);
         } catch (IOException | OperatingFault | RuntimeException e) {
             lock.close();
             throw e;

@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
  * @param message a sentence for people
  * @param details for programs, such as {@code exit_code}
  */
+@Api
 public record TaskEvent(String type, long timeMs, String message, SortedMap<String, String> details) {
     /** Takes an ordered copy. */
     public TaskEvent {

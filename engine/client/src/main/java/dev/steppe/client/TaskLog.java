@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
 import dev.steppe.client.files.LogFiles;
 import dev.steppe.client.files.LogFiles.Segment;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +19,7 @@ import java.util.List;
  * @param file the first of the files; may not be there yet, or not any more
  * @param maxBytes how much is kept
  */
+@Api
 public record TaskLog(Path file, long maxBytes) {
     private static final int LINE_MAX_BYTES = 1 << 16;
 

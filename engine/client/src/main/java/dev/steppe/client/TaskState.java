@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.base.Api;
 import java.util.List;
 
 /**
@@ -12,6 +13,7 @@ import java.util.List;
  * @param finishedAtMs wall clock; 0 while it is not dead
  * @param events the latest ten, oldest first
  */
+@Api
 public record TaskState(
         Phase phase,
         boolean failed,

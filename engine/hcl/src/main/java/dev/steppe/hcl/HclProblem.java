@@ -1,13 +1,18 @@
 package dev.steppe.hcl;
 
+import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
+
 /**
  * Why a file was rejected.
  *
  * @param file as the user named it
  * @param sentence what is wrong and what to do, without file and position
  */
+@Api
 public record HclProblem(String file, Place place, String sentence) {
     /** The problem that {@code fault} names in {@code file}. */
+    @Internal
     public static HclProblem of(String file, HclFault fault) {
         return new HclProblem(file, fault.place(), fault.sentence());
     }

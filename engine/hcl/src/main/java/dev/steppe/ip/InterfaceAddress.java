@@ -1,5 +1,6 @@
 package dev.steppe.ip;
 
+import dev.steppe.base.Api;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param prefixLength of the network that the address is in
  * @param hasDefaultRoute whether the default route leaves by the interface
  */
+@Api
 public record InterfaceAddress(String device, IpNetwork host, int prefixLength, boolean isUp, boolean hasDefaultRoute) {
     static final List<IpNetwork> RFC_1918 = networks("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16");
     static final List<IpNetwork> RFC_6598 = networks("100.64.0.0/10");

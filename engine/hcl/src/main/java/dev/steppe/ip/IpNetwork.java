@@ -1,5 +1,6 @@
 package dev.steppe.ip;
 
+import dev.steppe.base.Api;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param first address
  * @param length of the prefix in bits
  */
+@Api
 public record IpNetwork(int bits, BigInteger first, int length) {
     private static final int IPV4_BITS = 32;
 

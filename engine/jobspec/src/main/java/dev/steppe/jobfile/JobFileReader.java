@@ -1,5 +1,6 @@
 package dev.steppe.jobfile;
 
+import dev.steppe.base.Internal;
 import dev.steppe.hcl.Functions;
 import dev.steppe.hcl.HclFile;
 import dev.steppe.hcl.HclProblem;
@@ -18,6 +19,11 @@ import java.util.List;
 public final class JobFileReader {
     private JobFileReader() {}
 
+    /** The job in {@code file} with the defaults of its variables, or every problem found in it. */
+    public static JobFileReading read(Path file) throws IOException {
+        return read(file, JobVariables.NONE);
+    }
+
     /** The job in {@code file}, or every problem found in it. Expressions may read other files. */
     public static JobFileReading read(Path file, JobVariables variables) throws IOException {
         return read(file.toString(), HclFile.load(file), variables);
@@ -34,6 +40,7 @@ public final class JobFileReader {
      * @param name of the document in messages
      * @param functions that expressions may call; without files for a document from elsewhere
      */
+    @Internal
     public static JobFileReading read(String name, byte[] document, JobVariables variables, Functions functions) {
         if (!HclFile.isJson(document)) {
             return new HclJob(name, functions).read(document, variables);

@@ -7,6 +7,18 @@ import java.util.List;
 /** The result of reading a job file. */
 public sealed interface JobFileReading {
     /**
+     * The job, for callers that expect a valid file.
+     *
+     * @throws IllegalArgumentException if the file was rejected; the message has one line for each problem
+     */
+    default Job orElseThrow() {
+        if (this instanceof Refused refused) {
+            throw new IllegalArgumentException(String.join("\n", refused.sentences()));
+        }
+        return ((Accepted) this).job();
+    }
+
+    /**
      * A valid job.
      *
      * @param document the job in Nomad's JSON format, as a server takes it: {@code {"Job": …}}

@@ -5,7 +5,9 @@
  * format, whose reader ({@code jobspec}) then checks it, so both forms have the same meaning. Owned by the calling
  * thread. Not here: the language itself ({@code hcl}).
  */
+@Api
 @NullMarked
 package dev.steppe.jobfile;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

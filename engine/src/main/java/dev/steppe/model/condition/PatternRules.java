@@ -1,6 +1,7 @@
 package dev.steppe.model.condition;
 
 import com.google.re2j.Pattern;
+import dev.steppe.base.Internal;
 import dev.steppe.pattern.PatternLimits;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @deprecated use {@link PatternLimits}
  */
 @Deprecated
+@Internal
 public final class PatternRules {
     public static final int PATTERN_MAX_BYTES = PatternLimits.PATTERN_MAX_BYTES;
     public static final int PARTS_MAX = PatternLimits.PARTS_MAX;

@@ -3,7 +3,9 @@
  *
  * <p>Not here: the jobs that carry them ({@code model.job}) and their evaluation ({@code feasible}, {@code rank}).
  */
+@Api
 @NullMarked
 package dev.steppe.model.condition;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.steppe.model.job;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.condition.Constraint;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Finds conditions that no node can satisfy. Used only when a job is submitted: apply does not use it, so stored jobs
  * remain valid.
  */
+@Internal
 public interface ImpossibleConditions {
     /** Finds nothing. */
     ImpossibleConditions NONE = new ImpossibleConditions() {

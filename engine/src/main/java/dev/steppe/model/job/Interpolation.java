@@ -1,5 +1,6 @@
 package dev.steppe.model.job;
 
+import dev.steppe.base.Internal;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.Multiregion.RegionSpec;
 import dev.steppe.model.job.policy.Scaling;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Creates a region's copy of a submitted job; see {@code engine/docs/jobs/rollouts.md}, A copy for each region. */
+@Internal
 public final class Interpolation {
     private Interpolation() {}
 

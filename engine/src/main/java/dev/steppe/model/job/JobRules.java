@@ -1,5 +1,6 @@
 package dev.steppe.model.job;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.job.Multiregion.RegionSpec;
 import dev.steppe.model.timetable.Timetable;
 import java.util.HashSet;
@@ -7,10 +8,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Validation of jobs ({@code engine/docs/jobs/jobs.md#limits}, {@code engine/docs/reference/job-file.md#regions}). Used when a job is
- * submitted and again by apply: the result depends on the job alone and is in document order. A rule added here would
- * change how old entries are applied: new rules belong to {@code SubmissionRules}, which only new submissions meet.
+ * Validation of jobs ({@code engine/docs/jobs/jobs.md#limits}, {@code engine/docs/reference/job-file.md#regions}). Used
+ * when a job is submitted and again by apply: the result depends on the job alone and is in document order. A rule
+ * added here would change how old entries are applied: new rules belong to {@code SubmissionRules}, which only new
+ * submissions meet.
  */
+@Internal
 public final class JobRules {
     /** Longest identifier. */
     public static final int NAME_MAX_CHARS = 128;

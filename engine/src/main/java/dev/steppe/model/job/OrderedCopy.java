@@ -1,11 +1,13 @@
 package dev.steppe.model.job;
 
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Immutable copies of sorted maps, in natural order of their keys. */
+@Internal
 public final class OrderedCopy {
     private OrderedCopy() {}
 

@@ -1,5 +1,6 @@
 package dev.steppe.model.job;
 
+import dev.steppe.base.Internal;
 import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> what depends on the template alone
  */
+@Internal
 public final class TemplateCache<V> {
     private static final int GROUPS_MAX = 1 << 10;
 

@@ -1,5 +1,6 @@
 package dev.steppe.model.job;
 
+import dev.steppe.base.Internal;
 import java.util.IdentityHashMap;
 import java.util.List;
 
@@ -7,6 +8,7 @@ import java.util.List;
  * Remembers valid jobs, so that of the next job from the same template ({@link Job#hasTemplateOf}) only its own fields
  * are checked. Owned by one thread.
  */
+@Internal
 public final class ValidJobs {
     private static final int JOBS_MAX = 1 << 10;
 

@@ -6,7 +6,9 @@
  * unchanged. Not here: JSON ({@code jobspec}), the binary encoding ({@code codec}), and the allocations and deployments
  * of a job ({@code model.placement}, {@code model.rollout}).
  */
+@Api
 @NullMarked
 package dev.steppe.model.job;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.steppe.model.node;
 
+import dev.steppe.base.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.SortedMap;
  * Validation of nodes, the counterpart of {@code JobRules}. Used when a registration arrives and again by apply: the
  * result depends on the nodes alone. A valid id fits every command that names nodes. Stateless, any thread.
  */
+@Internal
 public final class NodeRules {
     /** Longest id, name, datacenter and class. */
     static final int NAME_MAX_CHARS = 128;

@@ -3,7 +3,9 @@
  *
  * <p>Not here: free capacity ({@code capacity}, {@code state}) and heartbeats ({@code leader}).
  */
+@Api
 @NullMarked
 package dev.steppe.model.node;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Plan.GroupGoal;
 import dev.steppe.model.placement.Plan.Place;
@@ -10,6 +11,7 @@ import java.util.List;
  * keep entries below the log's limit. The bound of a plan is at most a few percent above its length if it places
  * allocations on many nodes or with many devices.
  */
+@Internal
 public final class PlanSize {
     /** An entry without plans. */
     public static final int ENTRY_BYTES = 64;

@@ -1,5 +1,6 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.base.Internal;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The keys under which clients store the states and events of their tasks, {@code task-states/ALLOCATION}. A row is
  * collected after its allocation.
  */
+@Internal
 public final class TaskStateKeys {
     /** What all of them begin with. */
     public static final String PREFIX = "task-states/";

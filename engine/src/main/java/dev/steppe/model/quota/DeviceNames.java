@@ -1,10 +1,12 @@
 package dev.steppe.model.quota;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.placement.Usage;
 import java.util.List;
 import java.util.Map;
 
 /** Names of devices: {@code type}, {@code vendor/type} or {@code vendor/type/model}. */
+@Internal
 public final class DeviceNames {
     private DeviceNames() {}
 

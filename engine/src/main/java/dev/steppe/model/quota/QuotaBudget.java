@@ -1,5 +1,6 @@
 package dev.steppe.model.quota;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import java.math.BigDecimal;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * raise any usage above its limit. A usage that is above its limit already may be kept, so that allocations can be
  * replaced. Used by one thread.
  */
+@Internal
 public final class QuotaBudget {
     private final String quota;
     private final QuotaLimit limit;

@@ -4,7 +4,9 @@
  *
  * <p>Holds no state. Not here: the rules that refuse, and the status with which an API answers.
  */
+@Api
 @NullMarked
 package dev.steppe.model.refusal;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -1,11 +1,13 @@
 package dev.steppe.model.rollout;
 
+import dev.steppe.base.Internal;
 import java.util.Optional;
 
 /**
- * Transitions of deployments: which verb leads from which state to which ({@code engine/docs/jobs/rollouts.md#status}). A
- * deployment only moves forward towards SUCCESSFUL, or to FAILED or CANCELLED, and terminal states are final.
+ * Transitions of deployments: which verb leads from which state to which ({@code engine/docs/jobs/rollouts.md#status}).
+ * A deployment only moves forward towards SUCCESSFUL, or to FAILED or CANCELLED, and terminal states are final.
  */
+@Internal
 public final class RolloutLattice {
     private RolloutLattice() {}
 

@@ -5,7 +5,9 @@
  * plugin share. Not here: what moves a deployment ({@code leader}, {@code region}, {@code multiregion}) and its
  * allocations ({@code model.placement}).
  */
+@Api
 @NullMarked
 package dev.steppe.model.rollout;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -6,7 +6,9 @@
  * {@code region} validates every intent; the plugin has no access to keys, links, threads or the engine's state. These
  * types stay source and binary compatible within an SPI version.
  */
+@Api
 @NullMarked
 package dev.steppe.region.spi;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,7 @@ package dev.steppe.base;
  * fixed seed.
  */
 @FunctionalInterface
+@Api
 public interface Entropy {
     /** The next 64 uniformly distributed bits. Owned by one thread. */
     long nextLong();

@@ -4,6 +4,7 @@ package dev.steppe.base;
  * The environment failed: a disk, a socket, a file of another owner. Checked, because each caller decides how to react;
  * the message is one sentence that states what is wrong, where, and what to do.
  */
+@Api
 public class OperatingFault extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,9 @@
  *
  * <p>Holds no state. Not here: consensus ({@code raft.core}), storage ({@code raft.log}), threads ({@code raft.node}).
  */
+@Api
 @NullMarked
 package dev.steppe.raft.api;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.steppe.raft.node;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.Entropy;
 import dev.steppe.raft.node.flight.EntryWatch;
 import dev.steppe.runtime.FailStop;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param wallClock used to detect that the machine was suspended, when {@code clock} may have stood still; null if
  *     there is none
  */
+@Api
 public record NodeWorld(
         NanoClock clock,
         Entropy entropy,

@@ -1,5 +1,6 @@
 package dev.steppe.raft.node;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.MembershipChange;
@@ -63,6 +64,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
+@Api
 public final class RaftNode<R> implements RaftServer<R> {
     private static final int CLOSES_SESSIONS_SINCE = 1;
 

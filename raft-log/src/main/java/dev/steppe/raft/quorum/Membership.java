@@ -1,5 +1,6 @@
 package dev.steppe.raft.quorum;
 
+import dev.steppe.base.Api;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Always has at least one voter and no duplicate id. Its size is not limited here; see {@link #fits()}.
  */
+@Api
 public final class Membership {
     /** Most voters of a group. */
     public static final int VOTERS_MAX = 7;

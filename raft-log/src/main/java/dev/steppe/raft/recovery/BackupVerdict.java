@@ -1,6 +1,9 @@
 package dev.steppe.raft.recovery;
 
+import dev.steppe.base.Api;
+
 /** Result of a backup. */
+@Api
 public sealed interface BackupVerdict {
     /**
      * The backup is complete, forced and read back.

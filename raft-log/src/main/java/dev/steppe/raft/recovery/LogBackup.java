@@ -1,5 +1,6 @@
 package dev.steppe.raft.recovery;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.SkippedEntry;
 import dev.steppe.raft.log.IdentityFile;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * identity file gets its name last, after everything was forced and read back, so an incomplete copy is never mistaken
  * for a backup.
  */
+@Api
 public final class LogBackup {
     private static final int ATTEMPTS_MAX = 10;
     private static final String MISFIT =

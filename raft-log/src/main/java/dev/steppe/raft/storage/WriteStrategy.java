@@ -1,6 +1,9 @@
 package dev.steppe.raft.storage;
 
+import dev.steppe.base.Api;
+
 /** How bytes are written to a file of fixed length. Reads use a mapping either way. */
+@Api
 public enum WriteStrategy {
     /**
      * A positional write, then a data-only force: a disk fault is an exception at the call. The default, unless a

@@ -1,5 +1,6 @@
 package dev.steppe.transport.tcp;
 
+import dev.steppe.base.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -10,6 +11,7 @@ import java.util.Properties;
  * Checks that the class path has the Netty that this package was built for. The dependency management of another
  * project, such as that of a web framework, often selects an older one. Uses no class of Netty.
  */
+@Internal
 public final class NettyVersion {
     private static final String REQUIRED = "4.2";
     /** New in that version. */

@@ -9,7 +9,9 @@
  * <p>All state belongs to the event loop except each link's outbox, which any thread fills. Not here: the frame format
  * ({@code transport}), what certificates prove ({@code transport.tls}).
  */
+@Api
 @NullMarked
 package dev.steppe.transport.tcp;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -9,7 +9,9 @@
  * <p>The current material is published by one volatile store; everything else is immutable. Not here: sockets
  * ({@code transport.tcp}), which role is permitted on which lane ({@link dev.steppe.transport.PeerPolicy}).
  */
+@Api
 @NullMarked
 package dev.steppe.transport.tls;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

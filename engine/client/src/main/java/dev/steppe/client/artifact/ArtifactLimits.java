@@ -1,5 +1,6 @@
 package dev.steppe.client.artifact;
 
+import dev.steppe.base.Api;
 import java.util.List;
 
 /**
@@ -10,6 +11,7 @@ import java.util.List;
  * @param unpackedEntriesMax files, directories and links of an archive
  * @param gitVariables names of the agent's environment variables that git gets besides the default ones
  */
+@Api
 public record ArtifactLimits(
         long httpTimeoutMs,
         long httpMaxBytes,

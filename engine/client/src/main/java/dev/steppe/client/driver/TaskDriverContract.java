@@ -186,7 +186,7 @@ public abstract class TaskDriverContract {
         config.put("no_such_option", "1");
         try (TaskDriver driver = opened()) {
             driver.check(launch);
-            driver.check(with(launch, TaskOptions.of(config)));
+            driver.check(launch.withConfig(TaskOptions.of(config)));
             breaches.add("an unknown option is not refused");
         } catch (DriverFault e) {
             unless(
@@ -223,20 +223,6 @@ public abstract class TaskDriverContract {
                 List.of(),
                 List.of(),
                 new TaskLimits(100, 100, List.of(), 64 * MIB, 64 * MIB));
-    }
-
-    private static TaskLaunch with(TaskLaunch launch, TaskOptions config) {
-        return new TaskLaunch(
-                launch.runId(),
-                launch.allocationId(),
-                launch.task(),
-                launch.user(),
-                config,
-                launch.env(),
-                launch.directories(),
-                launch.ports(),
-                launch.devices(),
-                launch.limits());
     }
 
     private void unless(boolean isKept, String breach) {

@@ -96,6 +96,24 @@ public record TaskLaunch(
         this(runId, allocationId, task, user, config, env, directories, ports, devices, List.of(), limits);
     }
 
+    /** The same task with another config, for a driver that delegates to another driver. */
+    public TaskLaunch withConfig(TaskOptions newConfig) {
+        return new TaskLaunch(
+                runId,
+                allocationId,
+                task,
+                user,
+                newConfig,
+                env,
+                directories,
+                ports,
+                devices,
+                mounts,
+                limits,
+                dns,
+                fixedOwners);
+    }
+
     /**
      * The files of a task.
      *

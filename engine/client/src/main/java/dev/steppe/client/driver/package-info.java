@@ -6,7 +6,9 @@
  * {@link dev.steppe.client.driver.TaskDriverContract} tests an implementation. Not here: when tasks start, restart and
  * stop, which the client decides.
  */
+@Api
 @NullMarked
 package dev.steppe.client.driver;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.steppe.client.fingerprint;
 
+import dev.steppe.base.Api;
 import dev.steppe.ip.InterfaceAddress;
 import dev.steppe.ip.IpNetwork;
 import dev.steppe.model.node.Equipment.PortRange;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What an operator states about a machine, in place of what would be detected. */
+@Api
 public record MachineConfig(Networks networks, Totals totals, Cores cores) {
     /** Everything is detected. */
     public static final MachineConfig DETECTED = new MachineConfig(Networks.DETECTED, Totals.DETECTED, Cores.ALL);

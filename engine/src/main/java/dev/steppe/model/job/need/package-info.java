@@ -3,7 +3,9 @@
  *
  * <p>Not here: what nodes offer ({@code model.node}) and what an allocation was assigned ({@code model.placement}).
  */
+@Api
 @NullMarked
 package dev.steppe.model.job.need;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -4,7 +4,9 @@
  * <p>Not here: the job itself ({@code model.job}), and the code that follows the policies ({@code reconcile},
  * {@code leader}).
  */
+@Api
 @NullMarked
 package dev.steppe.model.job.policy;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

@@ -4,7 +4,9 @@
  *
  * <p>Not here: whether the extension's answers are useful.
  */
+@Api
 @NullMarked
 package dev.steppe.check.scheduling;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;

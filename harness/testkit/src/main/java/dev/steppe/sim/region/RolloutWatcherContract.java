@@ -1,5 +1,6 @@
 package dev.steppe.sim.region;
 
+import dev.steppe.base.Api;
 import dev.steppe.region.spi.RolloutWatcherProvider;
 import dev.steppe.sim.SeedOutcome.Failure;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.SortedMap;
  * Tests whether a rollout watcher keeps what the engine and its operators rely on, for authors of plugins: in simulated
  * regions with real servers, where messages are lost, late and repeated, leaders change, and regions go away.
  */
+@Api
 public final class RolloutWatcherContract {
     private static final long FAULTS_MS = 20_000;
 

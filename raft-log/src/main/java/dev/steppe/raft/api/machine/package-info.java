@@ -4,7 +4,9 @@
  *
  * <p>Not here: how to propose commands and read ({@code raft.api}).
  */
+@Api
 @NullMarked
 package dev.steppe.raft.api.machine;
 
+import dev.steppe.base.Api;
 import org.jspecify.annotations.NullMarked;
