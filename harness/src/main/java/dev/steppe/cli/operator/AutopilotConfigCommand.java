@@ -1,7 +1,11 @@
 package dev.steppe.cli.operator;
 
+import static dev.steppe.cli.operator.ReportText.onOff;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.AutopilotConfiguration;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import org.jspecify.annotations.Nullable;
@@ -18,15 +22,13 @@ abstract class AutopilotConfigCommand extends RemoteCommand {
         return agent.read(PATH).withObject("");
     }
 
-    void print(JsonNode config) {
-        print(root -> root.set("configuration", config), text -> {
-            text.line("remove dead servers        "
-                    + (config.path("CleanupDeadServers").asBoolean() ? "on" : "off"));
-            text.line("servers that always stay   " + config.path("MinQuorum").asText());
-            text.line("unhealthy after silence of "
-                    + config.path("LastContactThreshold").asText());
-            text.line("or without log entries     "
-                    + config.path("MaxTrailingLogs").asText());
+    void print(JsonNode json) {
+        AutopilotConfiguration config = ApiJson.read(json, AutopilotConfiguration.class);
+        print(root -> root.set("configuration", json), text -> {
+            text.line("remove dead servers        " + onOff(config.cleanupDeadServers()));
+            text.line("servers that always stay   " + config.minQuorum());
+            text.line("unhealthy after silence of " + config.lastContactThreshold());
+            text.line("or without log entries     " + config.maxTrailingLogs());
         });
     }
 

@@ -3,13 +3,15 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiNamespace;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,9 +42,9 @@ final class NamespaceCommands {
         @Override
         int ask(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode namespaces = agent.read("/v1/namespaces");
-            List<List<String>> rows = new ArrayList<>();
-            namespaces.forEach(row -> rows.add(
-                    List.of(row.path("Name").asText(), row.path("Description").asText())));
+            List<List<String>> rows = ApiJson.readList(namespaces, ApiNamespace.class).stream()
+                    .map(namespace -> List.of(namespace.name(), namespace.description()))
+                    .toList();
             print(
                     root -> root.set("namespaces", namespaces),
                     text -> text.table(List.of("NAMESPACE", "DESCRIPTION"), rows));
@@ -61,34 +63,26 @@ final class NamespaceCommands {
         @Override
         int ask(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode row = existing(agent, name);
+            ApiNamespace namespace = ApiJson.read(row, ApiNamespace.class);
+            var allowed = Objects.requireNonNullElse(namespace.capabilities(), ApiNamespace.Capabilities.ALL);
             print(root -> root.set("namespace", row), text -> {
-                text.line("namespace " + name + ": " + row.path("Description").asText());
-                JsonNode allowed = row.path("Capabilities");
-                rule(text, "task drivers", allowed.path("EnabledTaskDrivers"), allowed.path("DisabledTaskDrivers"));
-                rule(text, "network modes", allowed.path("EnabledNetworkModes"), allowed.path("DisabledNetworkModes"));
-                if (!row.path("Quota").asText().isEmpty()) {
-                    text.line("quota: " + row.path("Quota").asText());
+                text.line("namespace " + name + ": " + namespace.description());
+                text.line("task drivers: " + rule(allowed.enabledTaskDrivers(), allowed.disabledTaskDrivers()));
+                text.line("network modes: " + rule(allowed.enabledNetworkModes(), allowed.disabledNetworkModes()));
+                if (!namespace.quota().isEmpty()) {
+                    text.line("quota: " + namespace.quota());
                 }
-                if (row.has("Weight")) {
-                    text.line("weight: " + row.path("Weight").asText());
+                if (namespace.weight() != null) {
+                    text.line("weight: " + namespace.weight());
                 }
-                row.path("Meta")
-                        .properties()
-                        .forEach(one ->
-                                text.line(one.getKey() + " = " + one.getValue().asText()));
+                text.entries(namespace.meta());
             });
             return 0;
         }
 
-        private static void rule(ReportText text, String what, JsonNode enabled, JsonNode disabled) {
-            text.line(what + ": " + (enabled.isEmpty() ? "all" : joined(enabled))
-                    + (disabled.isEmpty() ? "" : ", but not " + joined(disabled)));
-        }
-
-        private static String joined(JsonNode list) {
-            List<String> texts = new ArrayList<>();
-            list.forEach(one -> texts.add(one.asText()));
-            return String.join(", ", texts);
+        private static String rule(@Nullable List<String> enabled, @Nullable List<String> disabled) {
+            return (enabled == null || enabled.isEmpty() ? "all" : String.join(", ", enabled))
+                    + (disabled == null || disabled.isEmpty() ? "" : ", but not " + String.join(", ", disabled));
         }
     }
 

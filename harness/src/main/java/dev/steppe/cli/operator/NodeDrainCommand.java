@@ -3,9 +3,10 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.AgentClient.Reply;
-import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
 import dev.steppe.jobspec.Times;
@@ -99,8 +100,7 @@ final class NodeDrainCommand extends RemoteCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        String nodeId =
-                new RowLookup(agent).row(RowLookup.Kind.NODE, node).path("ID").asText();
+        String nodeId = NodeStatusCommand.idOf(agent, node);
         if (!action.isMonitored) {
             agent.put("/v1/node/" + nodeId + "/drain", request(nodeId));
         }
@@ -143,7 +143,7 @@ final class NodeDrainCommand extends RemoteCommand {
     private String awaited(AgentClient agent, String nodeId) throws OperatingFault, InterruptedException {
         String path = "/v1/node/" + nodeId;
         Reply reply = agent.poll(path, 0, 0);
-        while (reply.json().path("DrainStrategy").isObject()) {
+        while (ApiJson.read(reply.json(), ApiNode.class).drainStrategy() != null) {
             JsonNode allocations = agent.read(path + "/allocations");
             long leftCount = 0;
             for (JsonNode row : allocations) {
@@ -153,6 +153,8 @@ final class NodeDrainCommand extends RemoteCommand {
             output().progress(leftCount + " allocations are left on node " + id(nodeId));
             reply = agent.poll(path, reply.index(), AgentClient.POLL_MAX_MS);
         }
-        return reply.json().at("/LastDrain/Status").asText("complete");
+        ApiNode.LastDrain last =
+                ApiJson.read(reply.json(), ApiNode.Summary.class).lastDrain();
+        return last == null ? "complete" : last.status();
     }
 }

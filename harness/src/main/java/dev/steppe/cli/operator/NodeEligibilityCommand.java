@@ -2,7 +2,6 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.remote.AgentClient;
-import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -38,8 +37,7 @@ final class NodeEligibilityCommand extends RemoteCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        String nodeId =
-                new RowLookup(agent).row(RowLookup.Kind.NODE, node).path("ID").asText();
+        String nodeId = NodeStatusCommand.idOf(agent, node);
         String eligibility = wanted.isEnabled ? "eligible" : "ineligible";
         agent.put(
                 "/v1/node/" + nodeId + "/eligibility",

@@ -3,8 +3,9 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.remote.AgentClient;
-import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,19 +28,13 @@ abstract class NodeMetaCommands extends RemoteCommand {
 
     @Override
     final int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        String query = node.isEmpty()
-                ? ""
-                : "?node_id="
-                        + new RowLookup(agent)
-                                .row(RowLookup.Kind.NODE, node)
-                                .path("ID")
-                                .asText();
+        String query = node.isEmpty() ? "" : "?node_id=" + NodeStatusCommand.idOf(agent, node);
         JsonNode meta = send(agent, "/v1/client/metadata" + query);
         List<List<String>> rows = new ArrayList<>();
-        for (Map.Entry<String, JsonNode> entry : meta.path("Meta").properties()) {
-            String source = meta.path("Dynamic").has(entry.getKey()) ? "dynamic" : "configuration";
-            rows.add(List.of(entry.getKey(), entry.getValue().asText(), source));
-        }
+        ApiNode.Metadata read = ApiJson.read(meta, ApiNode.Metadata.class);
+        read.meta()
+                .forEach((key, value) ->
+                        rows.add(List.of(key, value, read.dynamic().containsKey(key) ? "dynamic" : "configuration")));
         print(
                 root -> {
                     root.set("meta", meta.path("Meta"));

@@ -1,13 +1,19 @@
 package dev.steppe.cli.operator;
 
+import static dev.steppe.cli.operator.ReportText.onOff;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiNodePool;
+import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.options.JobFileArgument;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -46,9 +52,9 @@ final class NodePoolCommands {
         @Override
         int ask(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode pools = agent.read("/v1/node/pools");
-            List<List<String>> rows = new ArrayList<>();
-            pools.forEach(row -> rows.add(
-                    List.of(row.path("Name").asText(), row.path("Description").asText())));
+            List<List<String>> rows = ApiJson.readList(pools, ApiNodePool.class).stream()
+                    .map(pool -> List.of(pool.name(), pool.description()))
+                    .toList();
             print(root -> root.set("pools", pools), text -> text.table(List.of("POOL", "DESCRIPTION"), rows));
             return 0;
         }
@@ -62,26 +68,21 @@ final class NodePoolCommands {
         @Override
         int ask(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode row = existing(agent);
+            ApiNodePool pool = ApiJson.read(row, ApiNodePool.class);
+            var scheduler = Objects.requireNonNullElse(pool.schedulerConfiguration(), ApiNodePool.Scheduler.INHERITED);
+            String algorithm = scheduler.schedulerAlgorithm();
+            Boolean oversubscribes = scheduler.memoryOversubscriptionEnabled();
+            ApiQueue.Reservation reservation = pool.reservation();
             print(root -> root.set("pool", row), text -> {
-                text.line("node pool " + name() + ": " + row.path("Description").asText());
-                JsonNode scheduler = row.path("SchedulerConfiguration");
-                String algorithm = scheduler.path("SchedulerAlgorithm").asText();
+                text.line("node pool " + name() + ": " + pool.description());
                 text.line("algorithm: " + (algorithm.isEmpty() ? "that of the region" : algorithm));
-                JsonNode oversubscription = scheduler.path("MemoryOversubscriptionEnabled");
                 text.line("memory oversubscription: "
-                        + (oversubscription.isBoolean()
-                                ? oversubscription.booleanValue() ? "on" : "off"
-                                : "that of the region"));
-                JsonNode reservation = row.path("Reservation");
+                        + (oversubscribes == null ? "that of the region" : onOff(oversubscribes)));
                 text.line("reserve nodes: "
-                        + (reservation.isObject()
-                                ? "after " + reservation.path("After").asText() + ", by priority "
-                                        + (reservation.path("ByPriority").asBoolean() ? "on" : "off")
-                                : "as the region does"));
-                row.path("Meta")
-                        .properties()
-                        .forEach(one ->
-                                text.line(one.getKey() + " = " + one.getValue().asText()));
+                        + (reservation == null
+                                ? "as the region does"
+                                : "after " + reservation.after() + ", by priority " + onOff(reservation.byPriority())));
+                text.entries(pool.meta());
             });
             return 0;
         }

@@ -1,10 +1,12 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiNode;
+import dev.steppe.agent.object.NodeResources;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
@@ -26,7 +28,7 @@ final class NodeStatusCommand extends RemoteCommand {
             list(agent.read("/v1/nodes"));
         } else {
             JsonNode row = new RowLookup(agent).row(RowLookup.Kind.NODE, node);
-            show(row, agent.read("/v1/node/" + row.path("ID").asText() + "/allocations"));
+            show(row, agent);
         }
         return 0;
     }
@@ -35,41 +37,46 @@ final class NodeStatusCommand extends RemoteCommand {
         print(root -> root.set("nodes", nodes), text -> text.table(HEADINGS, rows(nodes, this::id)));
     }
 
+    /** The id of the node whose id begins with {@code digits}. */
+    static String idOf(AgentClient agent, String digits) throws OperatingFault, InterruptedException {
+        return ApiJson.read(new RowLookup(agent).row(RowLookup.Kind.NODE, digits), ApiNode.Summary.class)
+                .id();
+    }
+
     /** The rows of a table of nodes; {@code shownId} shortens an id. */
     static List<List<String>> rows(JsonNode nodes, UnaryOperator<String> shownId) {
-        List<List<String>> rows = new ArrayList<>();
-        nodes.forEach(row -> rows.add(List.of(
-                shownId.apply(row.path("ID").asText()),
-                row.path("Name").asText(),
-                row.path("Datacenter").asText(),
-                row.path("NodePool").asText(),
-                eligibility(row),
-                row.path("Status").asText())));
-        return rows;
+        return ApiJson.readList(nodes, ApiNode.Summary.class).stream()
+                .map(node -> List.of(
+                        shownId.apply(node.id()),
+                        node.name(),
+                        node.datacenter(),
+                        node.nodePool(),
+                        eligibility(node),
+                        node.status()))
+                .toList();
     }
 
-    private static String eligibility(JsonNode row) {
-        return row.path("Drain").asBoolean()
-                ? "draining"
-                : row.path("SchedulingEligibility").asText();
+    private static String eligibility(ApiNode.Summary node) {
+        return node.drain() ? "draining" : node.schedulingEligibility();
     }
 
-    private void show(JsonNode row, JsonNode allocations) {
+    private void show(JsonNode row, AgentClient agent) throws OperatingFault, InterruptedException {
+        ApiNode whole = ApiJson.read(row, ApiNode.class);
+        ApiNode.Summary summary = whole.summary();
+        JsonNode allocations = agent.read("/v1/node/" + summary.id() + "/allocations");
         print(
                 root -> {
                     root.set("node", row);
                     root.set("allocations", allocations);
                 },
                 text -> {
-                    JsonNode capacity = row.path("NodeResources");
-                    text.line("node " + id(row.path("ID").asText()) + " ("
-                            + row.path("Name").asText() + "): "
-                            + row.path("Status").asText() + ", " + eligibility(row));
-                    text.line("datacenter " + row.path("Datacenter").asText() + ", pool "
-                            + row.path("NodePool").asText());
-                    text.line(capacity.at("/Cpu/CpuShares").asText() + " MHz, "
-                            + capacity.at("/Memory/MemoryMB").asText() + " MiB memory, "
-                            + capacity.at("/Disk/DiskMB").asText() + " MiB disk");
+                    NodeResources capacity = whole.nodeResources();
+                    text.line("node " + id(summary.id()) + " (" + summary.name() + "): " + summary.status() + ", "
+                            + eligibility(summary));
+                    text.line("datacenter " + summary.datacenter() + ", pool " + summary.nodePool());
+                    text.line(capacity.cpu().cpuShares() + " MHz, "
+                            + capacity.memory().memoryMb() + " MiB memory, "
+                            + capacity.disk().diskMb() + " MiB disk");
                     if (!allocations.isEmpty()) {
                         text.line("");
                         text.table(AllocationRows.HEADINGS, AllocationRows.of(allocations, this::id));

@@ -1,12 +1,13 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.model.placement.QueueStatus;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,30 +31,27 @@ final class QueueCommand extends RemoteCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        JsonNode queue = agent.read("/v1/queue?limit=" + limit + "&node_pool=" + AgentClient.encoded(pool));
-        print(root -> root.set("queue", queue), text -> {
-            if (queue.path("Jobs").isEmpty() && queue.path("Demand").isEmpty()) {
+        JsonNode json = agent.read("/v1/queue?limit=" + limit + "&node_pool=" + AgentClient.encoded(pool));
+        ApiQueue queue = ApiJson.read(json, ApiQueue.class);
+        print(root -> root.set("queue", json), text -> {
+            if (queue.jobs().isEmpty() && queue.demand().isEmpty()) {
                 text.line("no job waits");
                 return;
             }
             text.table(
                     List.of("POOL", "PLACE", "JOB", "PRIORITY", "ALLOCATIONS", "RESERVED NODES", "WAITS FOR"),
-                    rows(queue.path("Jobs"), QueueCommand::job));
+                    queue.jobs().stream().map(QueueCommand::job).toList());
             text.line("");
             text.table(
                     List.of("POOL", "CPU MHZ", "CORES", "MEMORY MIB", "DISK MIB", "DEVICES", "ALLOCATIONS", "JOBS"),
-                    rows(queue.path("Demand"), QueueCommand::demand));
+                    queue.demand().stream().map(QueueCommand::demand).toList());
         });
         return 0;
     }
 
     /** {@code number 3 of 40 in the queue of node pool default}, for a waiting job or a plan's {@code Queue}. */
     static String place(JsonNode json) {
-        return new QueueStatus.Place(
-                        json.path("NodePool").asText(),
-                        json.path("Place").asInt(),
-                        json.path("QueueLength").asInt())
-                .toString();
+        return ApiJson.read(json, ApiQueue.Place.class).text();
     }
 
     static String joined(JsonNode texts, UnaryOperator<String> shown) {
@@ -62,37 +60,30 @@ final class QueueCommand extends RemoteCommand {
         return String.join(", ", all);
     }
 
-    private static List<List<String>> rows(JsonNode list, Function<JsonNode, List<String>> cells) {
-        List<List<String>> rows = new ArrayList<>();
-        list.forEach(row -> rows.add(cells.apply(row)));
-        return rows;
-    }
-
-    private static List<String> job(JsonNode job) {
+    private static List<String> job(ApiQueue.WaitingJob job) {
         return List.of(
-                job.path("NodePool").asText(),
-                job.path("Place").asText() + " of " + job.path("QueueLength").asText(),
-                job.path("Namespace").asText() + "/" + job.path("JobID").asText(),
-                job.path("Priority").asText(),
-                job.path("Allocations").asText(),
-                Integer.toString(job.path("ReservedNodes").size()),
-                joined(job.path("WaitsFor"), UnaryOperator.identity()));
+                job.position().nodePool(),
+                job.position().place() + " of " + job.position().queueLength(),
+                job.namespace() + "/" + job.jobId(),
+                Integer.toString(job.priority()),
+                Integer.toString(job.allocations()),
+                Integer.toString(job.reservedNodes().size()),
+                String.join(", ", job.waitsFor()));
     }
 
-    private static List<String> demand(JsonNode demand) {
+    private static List<String> demand(ApiQueue.Demand demand) {
         List<String> devices = new ArrayList<>();
-        demand.path("Devices")
-                .properties()
-                .forEach(device -> devices.add(
-                        device.getValue().decimalValue().stripTrailingZeros().toPlainString() + " " + device.getKey()));
+        demand.devices()
+                .forEach((name, count) -> devices.add(
+                        BigDecimal.valueOf(count).stripTrailingZeros().toPlainString() + " " + name));
         return List.of(
-                demand.path("NodePool").asText(),
-                demand.path("CPU").asText(),
-                demand.path("Cores").asText(),
-                demand.path("MemoryMB").asText(),
-                demand.path("DiskMB").asText(),
+                demand.nodePool(),
+                Integer.toString(demand.cpuMhz()),
+                Integer.toString(demand.cores()),
+                Integer.toString(demand.memoryMb()),
+                Integer.toString(demand.diskMb()),
                 devices.isEmpty() ? "-" : String.join(", ", devices),
-                demand.path("Allocations").asText(),
-                demand.path("Jobs").asText());
+                Long.toString(demand.allocations()),
+                Integer.toString(demand.jobs()));
     }
 }

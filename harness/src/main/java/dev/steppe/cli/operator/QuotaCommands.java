@@ -2,6 +2,9 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiNamespace;
+import dev.steppe.agent.object.ApiQuota;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.quota.QuotaLimit;
@@ -69,9 +72,8 @@ final class QuotaCommands {
         @Override
         int ask(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode quotas = agent.read("/v1/quotas");
-            List<List<String>> rows = quotas.valueStream()
-                    .map(row -> List.of(
-                            row.path("Name").asText(), row.path("Description").asText()))
+            List<List<String>> rows = ApiJson.readList(quotas, ApiQuota.class).stream()
+                    .map(quota -> List.of(quota.name(), quota.description()))
                     .toList();
             print(root -> root.set("quotas", quotas), text -> text.table(List.of("QUOTA", "DESCRIPTION"), rows));
             return 0;
@@ -90,11 +92,12 @@ final class QuotaCommands {
         int ask(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode quota = existing(agent, "/v1/quota/", name);
             JsonNode usage = existing(agent, "/v1/quota/usage/", name);
-            List<String> namespaces = agent.read("/v1/namespaces")
-                    .valueStream()
-                    .filter(row -> row.path("Quota").asText().equals(name))
-                    .map(row -> row.path("Name").asText())
+            List<String> namespaces = ApiJson.readList(agent.read("/v1/namespaces"), ApiNamespace.class).stream()
+                    .filter(namespace -> namespace.quota().equals(name))
+                    .map(ApiNamespace::name)
                     .toList();
+            ApiQuota read = ApiJson.read(quota, ApiQuota.class);
+            List<List<String>> rows = rows(read, ApiJson.read(usage, ApiQuota.Consumption.class));
             print(
                     root -> {
                         root.set("quota", quota);
@@ -102,46 +105,43 @@ final class QuotaCommands {
                         namespaces.forEach(root.putArray("namespaces")::add);
                     },
                     text -> {
-                        text.line("quota " + name + ": "
-                                + quota.path("Description").asText());
+                        text.line("quota " + name + ": " + read.description());
                         text.line("namespaces: " + (namespaces.isEmpty() ? "none" : String.join(", ", namespaces)));
-                        text.table(List.of("RESOURCE", "USED", "LIMIT"), rows(quota, usage));
+                        text.table(List.of("RESOURCE", "USED", "LIMIT"), rows);
                     });
             return 0;
         }
 
         /** The usage names the one limit that this region enforces. */
-        private static List<List<String>> rows(JsonNode quota, JsonNode usage) {
+        private static List<List<String>> rows(ApiQuota quota, ApiQuota.Consumption usage) {
             List<List<String>> rows = new ArrayList<>();
-            for (JsonNode limit : quota.path("Limits")) {
-                JsonNode allowed = limit.path("RegionLimit");
-                JsonNode used =
-                        usage.path("Used").path(limit.path("Hash").asText()).path("RegionLimit");
-                if (used.isMissingNode()) {
+            for (ApiQuota.Limit limit : quota.limits()) {
+                ApiQuota.Limit enforced = usage.used().get(limit.hash());
+                if (enforced == null) {
                     continue;
                 }
-                rows.add(row("cpu (MHz)", used, allowed, "CPU"));
-                rows.add(row("cores", used, allowed, "Cores"));
-                rows.add(row("memory (MiB)", used, allowed, "MemoryMB"));
-                rows.add(row("memory_max (MiB)", used, allowed, "MemoryMaxMB"));
-                for (int i = 0; i < allowed.path("Devices").size(); i++) {
-                    JsonNode device = allowed.path("Devices").path(i);
-                    rows.add(row(
-                            "device " + device.path("Name").asText(),
-                            used.path("Devices").path(i),
-                            device,
-                            "Count"));
+                ApiQuota.Amounts allowed = limit.regionLimit();
+                ApiQuota.Amounts used = enforced.regionLimit();
+                rows.add(row("cpu (MHz)", used.cpuMhz(), allowed.cpuMhz()));
+                rows.add(row("cores", used.cores(), allowed.cores()));
+                rows.add(row("memory (MiB)", used.memoryMb(), allowed.memoryMb()));
+                rows.add(row("memory_max (MiB)", used.memoryMaxMb(), allowed.memoryMaxMb()));
+                for (ApiQuota.Device device : allowed.devices()) {
+                    long usedCount = used.devices().stream()
+                            .filter(other -> other.name().equals(device.name()))
+                            .mapToLong(ApiQuota.Device::count)
+                            .sum();
+                    rows.add(row("device " + device.name(), usedCount, device.count()));
                 }
             }
             return rows;
         }
 
-        private static List<String> row(String resource, JsonNode used, JsonNode allowed, String field) {
-            int limit = allowed.path(field).asInt();
+        private static List<String> row(String resource, long used, long limit) {
             return List.of(
                     resource,
-                    used.path(field).asText(),
-                    limit == QuotaLimit.UNLIMITED ? "unlimited" : Integer.toString(Math.max(0, limit)));
+                    Long.toString(used),
+                    limit == QuotaLimit.UNLIMITED ? "unlimited" : Long.toString(Math.max(0, limit)));
         }
     }
 

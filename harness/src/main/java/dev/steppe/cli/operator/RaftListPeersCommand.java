@@ -1,9 +1,10 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.RaftConfiguration;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -15,13 +16,14 @@ final class RaftListPeersCommand extends RemoteCommand {
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode servers = agent.read("/v1/operator/raft/configuration").path("Servers");
-        List<List<String>> rows = new ArrayList<>();
-        servers.forEach(row -> rows.add(List.of(
-                row.path("Node").asText(),
-                row.path("ID").asText(),
-                row.path("Address").asText(),
-                row.path("Leader").asBoolean() ? "leader" : "follower",
-                row.path("Voter").asBoolean() ? "yes" : "no")));
+        List<List<String>> rows = ApiJson.readList(servers, RaftConfiguration.Server.class).stream()
+                .map(server -> List.of(
+                        server.node(),
+                        server.id(),
+                        server.address(),
+                        server.leader() ? "leader" : "follower",
+                        server.voter() ? "yes" : "no"))
+                .toList();
         print(
                 root -> root.set("servers", servers),
                 text -> text.table(List.of("SERVER", "ID", "ADDRESS", "STATE", "VOTES"), rows));

@@ -3,6 +3,8 @@ package dev.steppe.cli.operator;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Text for a terminal: sentences and tables. What users named or wrote cannot move the cursor or change colours:
@@ -21,6 +23,17 @@ final class ReportText {
     /** Prints a line; an empty one if there is no text. */
     void line(String text) {
         out.println(printable(text));
+    }
+
+    /** Prints a line {@code key = value} for each entry. */
+    void entries(@Nullable Map<String, String> entries) {
+        if (entries != null) {
+            entries.forEach((key, value) -> line(key + " = " + value));
+        }
+    }
+
+    static String onOff(boolean isOn) {
+        return isOn ? "on" : "off";
     }
 
     /** Prints rows with their columns aligned; only the headings if there are none. */

@@ -1,7 +1,12 @@
 package dev.steppe.cli.operator;
 
+import static dev.steppe.cli.operator.ReportText.onOff;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiQueue;
+import dev.steppe.agent.object.SchedulerConfiguration;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import org.jspecify.annotations.Nullable;
@@ -18,26 +23,22 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
         return agent.read(PATH).withObject("/SchedulerConfig");
     }
 
-    void print(JsonNode config) {
-        print(root -> root.set("configuration", config), text -> {
-            text.line("algorithm                  "
-                    + config.path("SchedulerAlgorithm").asText());
-            JsonNode preemption = config.path("PreemptionConfig");
-            text.line("preemption for service     " + onOff(preemption, "ServiceSchedulerEnabled"));
-            text.line("preemption for batch       " + onOff(preemption, "BatchSchedulerEnabled"));
-            text.line("preemption for system      " + onOff(preemption, "SystemSchedulerEnabled"));
-            text.line("preemption for sysbatch    " + onOff(preemption, "SysBatchSchedulerEnabled"));
-            text.line("memory oversubscription    " + onOff(config, "MemoryOversubscriptionEnabled"));
-            text.line("reject job registration    " + onOff(config, "RejectJobRegistration"));
-            text.line("pause planning             " + onOff(config, "PauseEvalBroker"));
-            JsonNode reservation = config.path("Reservation");
-            text.line("reserve nodes after        " + reservation.path("After").asText("never"));
-            text.line("reserve nodes by priority  " + onOff(reservation, "ByPriority"));
+    void print(JsonNode json) {
+        SchedulerConfiguration config = ApiJson.read(json, SchedulerConfiguration.class);
+        SchedulerConfiguration.PreemptionConfig preemption = config.preemptionConfig();
+        String after = config.reservation().after();
+        print(root -> root.set("configuration", json), text -> {
+            text.line("algorithm                  " + config.schedulerAlgorithm());
+            text.line("preemption for service     " + onOff(preemption.serviceSchedulerEnabled()));
+            text.line("preemption for batch       " + onOff(preemption.batchSchedulerEnabled()));
+            text.line("preemption for system      " + onOff(preemption.systemSchedulerEnabled()));
+            text.line("preemption for sysbatch    " + onOff(preemption.sysBatchSchedulerEnabled()));
+            text.line("memory oversubscription    " + onOff(config.memoryOversubscriptionEnabled()));
+            text.line("reject job registration    " + onOff(config.rejectJobRegistration()));
+            text.line("pause planning             " + onOff(config.pauseEvalBroker()));
+            text.line("reserve nodes after        " + (after.isEmpty() ? ApiQueue.Reservation.NEVER : after));
+            text.line("reserve nodes by priority  " + onOff(config.reservation().byPriority()));
         });
-    }
-
-    private static String onOff(JsonNode config, String name) {
-        return config.path(name).asBoolean() ? "on" : "off";
     }
 
     /** {@code steppe operator scheduler get-config} */
@@ -147,7 +148,7 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
             }
             JsonNode written =
                     agent.put(PATH + "?cas=" + config.path("ModifyIndex").asLong(), config);
-            if (!written.path("Updated").asBoolean()) {
+            if (!ApiJson.read(written, SchedulerConfiguration.Changed.class).updated()) {
                 throw new OperatingFault("somebody else has just changed the configuration: look, and try again");
             }
             print(read(agent));

@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.Member;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RefusedByAgent;
 import dev.steppe.base.OperatingFault;
@@ -18,11 +20,12 @@ final class ServerMembersCommand extends RemoteCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        JsonNode members = agent.read("/v1/agent/members").path("Members");
+        JsonNode json = agent.read("/v1/agent/members").path("Members");
+        List<Member> members = ApiJson.readList(json, Member.class);
         Map<String, String> leaders = new TreeMap<>();
         Map<String, String> faults = new TreeMap<>();
-        for (JsonNode member : members) {
-            String region = member.at("/Tags/region").asText();
+        for (Member member : members) {
+            String region = member.tags().region();
             if (!leaders.containsKey(region) && !faults.containsKey(region)) {
                 try {
                     leaders.put(
@@ -34,20 +37,19 @@ final class ServerMembersCommand extends RemoteCommand {
             }
         }
         List<List<String>> rows = new ArrayList<>();
-        for (JsonNode member : members) {
-            String region = member.at("/Tags/region").asText();
-            String address =
-                    member.path("Addr").asText() + ":" + member.at("/Tags/port").asText();
+        for (Member member : members) {
+            String region = member.tags().region();
+            String address = member.addr() + ":" + member.tags().port();
             rows.add(List.of(
-                    member.path("Name").asText(),
+                    member.name(),
                     address,
                     region,
-                    member.path("Status").asText(),
+                    member.status(),
                     address.equals(leaders.get(region)) ? "yes" : "no"));
         }
         print(
                 root -> {
-                    root.set("members", members);
+                    root.set("members", json);
                     leaders.forEach(root.putObject("leaders")::put);
                 },
                 text -> text.table(List.of("SERVER", "ADDRESS", "REGION", "STATUS", "LEADS"), rows));

@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiVariable;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
@@ -8,6 +10,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,20 +36,20 @@ final class VarGetCommand extends RemoteCommand {
         if (variable == null) {
             throw new OperatingFault("variable " + path + " does not exist: list all with steppe var list");
         }
-        JsonNode items = variable.path("Items");
+        Map<String, String> items = Objects.requireNonNullElse(
+                ApiJson.read(variable, ApiVariable.class).items(), Map.of());
         if (item.isEmpty()) {
             List<List<String>> rows = new ArrayList<>();
-            items.properties()
-                    .forEach(
-                            one -> rows.add(List.of(one.getKey(), one.getValue().asText())));
+            items.forEach((name, value) -> rows.add(List.of(name, value)));
             print(root -> root.set("variable", variable), text -> text.table(List.of("NAME", "VALUE"), rows));
             return 0;
         }
-        if (!items.has(item)) {
+        String value = items.get(item);
+        if (value == null) {
             throw new OperatingFault("variable " + path + " has no item " + item + ": see steppe var get " + path);
         }
         try (OutputStream out = output().bytes()) {
-            out.write(items.path(item).asText().getBytes(StandardCharsets.UTF_8));
+            out.write(value.getBytes(StandardCharsets.UTF_8));
         }
         return 0;
     }

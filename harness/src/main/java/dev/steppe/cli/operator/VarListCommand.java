@@ -1,10 +1,11 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiVariable;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -22,13 +23,14 @@ final class VarListCommand extends RemoteCommand {
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode variables = agent.read("/v1/vars?prefix=" + AgentClient.encoded(prefix));
-        List<List<String>> rows = new ArrayList<>();
-        variables.forEach(row -> rows.add(List.of(
-                row.path("Namespace").asText(),
-                row.path("Path").asText(),
-                row.path("ModifyIndex").asText(),
-                Instant.ofEpochMilli(row.path("ModifyTime").asLong() / NANOS_PER_MILLI)
-                        .toString())));
+        List<List<String>> rows = ApiJson.readList(variables, ApiVariable.Stub.class).stream()
+                .map(stub -> List.of(
+                        stub.namespace(),
+                        stub.path(),
+                        Long.toString(stub.modifyIndex()),
+                        Instant.ofEpochMilli(stub.modifyTime() / NANOS_PER_MILLI)
+                                .toString()))
+                .toList();
         print(
                 root -> root.set("variables", variables),
                 text -> text.table(List.of("NAMESPACE", "PATH", "INDEX", "WRITTEN"), rows));

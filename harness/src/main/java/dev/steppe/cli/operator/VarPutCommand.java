@@ -3,6 +3,8 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiVariable;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import java.io.ByteArrayInputStream;
@@ -85,7 +87,7 @@ final class VarPutCommand extends VariableWrite {
         print(
                 root -> root.set("variable", written),
                 text -> text.line("variable " + path() + " written, index "
-                        + written.path("ModifyIndex").asText()));
+                        + ApiJson.read(written, ApiVariable.Stub.class).modifyIndex()));
         return 0;
     }
 }

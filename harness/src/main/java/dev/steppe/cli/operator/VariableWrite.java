@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiVariable;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RefusedByAgent;
 import dev.steppe.base.OperatingFault;
@@ -45,9 +47,10 @@ abstract class VariableWrite extends RemoteCommand {
     }
 
     private String conflict(AgentClient agent, long index) throws OperatingFault, InterruptedException {
-        for (JsonNode row : agent.read("/v1/vars?prefix=" + AgentClient.encoded(path))) {
-            if (row.path("Path").asText().equals(path)) {
-                long current = row.path("ModifyIndex").asLong();
+        JsonNode similar = agent.read("/v1/vars?prefix=" + AgentClient.encoded(path));
+        for (ApiVariable.Stub stub : ApiJson.readList(similar, ApiVariable.Stub.class)) {
+            if (stub.path().equals(path)) {
+                long current = stub.modifyIndex();
                 return index == 0
                         ? "variable " + path + " exists: replace it with --force or --check-index " + current
                         : "variable " + path + " has the index " + current + ", not " + index + ": read it again";

@@ -1,10 +1,11 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiVolume;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -28,31 +29,25 @@ final class VolumeStatusCommand extends RemoteCommand {
     }
 
     private void list(JsonNode volumes) {
-        List<List<String>> rows = new ArrayList<>();
-        volumes.forEach(row -> rows.add(List.of(
-                id(row.path("ID").asText()),
-                row.path("Name").asText(),
-                row.path("Type").asText(),
-                where(row),
-                row.path("State").asText())));
+        List<List<String>> rows = ApiJson.readList(volumes, ApiVolume.Stub.class).stream()
+                .map(stub -> List.of(id(stub.id()), stub.name(), stub.type(), where(stub), stub.state()))
+                .toList();
         print(
                 root -> root.set("volumes", volumes),
                 text -> text.table(List.of("VOLUME", "NAME", "TYPE", "WHERE", "STATE"), rows));
     }
 
-    private String where(JsonNode row) {
-        String node = row.path("NodeID").asText();
-        return node.isEmpty() ? "plugin " + row.path("PluginID").asText() : "node " + id(node);
+    private String where(ApiVolume.Stub stub) {
+        return stub.nodeId().isEmpty() ? "plugin " + stub.pluginId() : "node " + id(stub.nodeId());
     }
 
     private void show(JsonNode row) {
+        ApiVolume whole = ApiJson.read(row, ApiVolume.class);
+        ApiVolume.Stub stub = whole.stub();
         print(root -> root.set("volume", row), text -> {
-            text.line("volume " + id(row.path("ID").asText()) + " ("
-                    + row.path("Name").asText() + "): " + row.path("State").asText());
-            text.line(where(row) + " " + row.path("HostPath").asText());
-            row.path("RequestedCapabilities")
-                    .forEach(mode -> text.line(mode.path("AccessMode").asText() + ", "
-                            + mode.path("AttachmentMode").asText()));
+            text.line("volume " + id(stub.id()) + " (" + stub.name() + "): " + stub.state());
+            text.line(where(stub) + " " + whole.hostPath());
+            whole.requestedCapabilities().forEach(mode -> text.line(mode.accessMode() + ", " + mode.attachmentMode()));
             JsonNode allocations = row.path("Allocations");
             if (!allocations.isEmpty()) {
                 text.line("");

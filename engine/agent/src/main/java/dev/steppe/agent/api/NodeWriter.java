@@ -1,30 +1,26 @@
 package dev.steppe.agent.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiNode;
+import dev.steppe.agent.object.NodeResources;
 import dev.steppe.jobspec.NomadVersion;
 import dev.steppe.jobspec.Times;
-import dev.steppe.model.job.Resources;
-import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.Drains;
-import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes nodes: whole, and as rows of a list. */
 public final class NodeWriter {
     /** The attribute of a node that names where its client has this API, {@code HOST:PORT}. */
     public static final String ADDRESS_ATTRIBUTE = Node.ADDRESS_ATTRIBUTE;
-
-    private static final int MEBIBYTE_BITS = 20;
 
     private final RegionRows rows;
 
@@ -53,38 +49,40 @@ public final class NodeWriter {
                         .orElse("");
     }
 
-    /** The row of a node in a list. */
-    public ObjectNode stub(NodeRow row) {
-        Node spec = row.node();
-        ObjectNode node = RegionRows.object();
-        node.put("ID", rows.ids().nodeText(spec.id()));
-        node.put("Name", spec.name());
-        node.put("Datacenter", spec.datacenter());
-        node.put("NodePool", spec.nodePool());
-        node.put("NodeClass", spec.nodeClass());
-        node.put("Address", host(spec));
-        node.put("Version", spec.attributes().getOrDefault(NomadVersion.VERSION_ATTRIBUTE, ""));
-        status(node, row);
-        return node;
+    /** The row of a node in a list, with its operating system and its resources on request. */
+    public ApiNode.Stub stub(NodeRow row, boolean hasOs, boolean hasResources) {
+        Node node = row.node();
+        NodeResources resources = hasResources ? NodeResources.of(node) : null;
+        return new ApiNode.Stub(
+                summary(row),
+                hasOs ? Map.of("os.name", node.attributes().getOrDefault("os.name", "")) : null,
+                resources,
+                resources == null ? null : resources.reservedOn(node));
     }
 
-    private void status(ObjectNode node, NodeRow row) {
-        boolean isDraining = row.drains().current() != null;
-        node.put("Drain", isDraining);
-        node.put("SchedulingEligibility", row.eligibility() == Eligibility.ELIGIBLE ? "eligible" : "ineligible");
-        node.put("Status", row.status().name().toLowerCase(Locale.ROOT));
-        node.put("StatusDescription", "");
-        ObjectNode drivers = node.putObject("Drivers");
-        row.node()
-                .equipment()
+    private ApiNode.Summary summary(NodeRow row) {
+        Node node = row.node();
+        Map<String, Object> drivers = new LinkedHashMap<>();
+        node.equipment()
                 .drivers()
-                .forEach((name, isHealthy) -> drivers.putObject(name)
-                        .put("Detected", true)
-                        .put("Healthy", isHealthy)
-                        .put("HealthDescription", description(row, name, isHealthy)));
-        lastDrain(node, row.drains());
-        node.put("CreateIndex", row.createIndex());
-        node.put("ModifyIndex", row.modifyIndex());
+                .forEach((name, isHealthy) ->
+                        drivers.put(name, new ApiNode.Driver(true, isHealthy, description(row, name, isHealthy))));
+        return new ApiNode.Summary(
+                rows.ids().nodeText(node.id()),
+                node.name(),
+                node.datacenter(),
+                node.nodePool(),
+                node.nodeClass(),
+                host(node),
+                node.attributes().getOrDefault(NomadVersion.VERSION_ATTRIBUTE, ""),
+                /* drain= */ row.drains().current() != null,
+                row.eligibility() == Eligibility.ELIGIBLE ? "eligible" : "ineligible",
+                row.status().name().toLowerCase(Locale.ROOT),
+                /* statusDescription= */ "",
+                drivers,
+                lastDrain(row.drains()),
+                row.createIndex(),
+                row.modifyIndex());
     }
 
     private static String description(NodeRow row, String driver, boolean isHealthy) {
@@ -93,172 +91,78 @@ public final class NodeWriter {
                 .getOrDefault("unique.driver." + driver + ".description", isHealthy ? "Healthy" : "Unhealthy");
     }
 
-    private void lastDrain(ObjectNode node, Drains drains) {
+    private ApiNode.@Nullable LastDrain lastDrain(Drains drains) {
         Drain current = drains.current();
         Drains.Ended last = drains.last();
         if (current != null) {
-            ObjectNode drain = node.putObject("LastDrain");
-            drain.put("StartedAt", moment(current.startTimeMs()));
-            drain.put("UpdatedAt", moment(current.startTimeMs()));
-            drain.put("Status", "draining");
-            current.spec().meta().forEach(drain.putObject("Meta")::put);
-        } else if (last != null) {
-            ObjectNode drain = node.putObject("LastDrain");
-            drain.put("StartedAt", moment(last.startTimeMs()));
-            drain.put("UpdatedAt", moment(last.endTimeMs()));
-            drain.put("Status", last.outcome() == Drains.Outcome.COMPLETE ? "complete" : "canceled");
-            last.meta().forEach(drain.putObject("Meta")::put);
-        } else {
-            node.putNull("LastDrain");
+            String start = moment(current.startTimeMs());
+            return new ApiNode.LastDrain(
+                    start, start, "draining", current.spec().meta());
+        } else if (last == null) {
+            return null;
         }
+        String status = last.outcome() == Drains.Outcome.COMPLETE ? "complete" : "canceled";
+        return new ApiNode.LastDrain(moment(last.startTimeMs()), moment(last.endTimeMs()), status, last.meta());
     }
 
     private String moment(long logTimeMs) {
         return Instant.ofEpochMilli(rows.times().wallMs(logTimeMs)).toString();
     }
 
-    /** A node with its resources and attributes; who writes it knows whether its address needs TLS. */
-    public ObjectNode node(NodeRow row) {
-        Node spec = row.node();
-        ObjectNode node = stub(row);
-        // Empty for a simulated node, which takes no requests itself: clients ask the server then.
-        node.put("HTTPAddr", spec.attributes().getOrDefault(ADDRESS_ATTRIBUTE, ""));
-        node.put("TLSEnabled", false);
-        spec.attributes().forEach(node.putObject("Attributes")::put);
-        spec.meta().forEach(node.putObject("Meta")::put);
-        node.putObject("Links");
-        drainStrategy(node, row.drains().current());
-        resources(node, spec);
-        node.put("NodeMaxAllocs", spec.equipment().allocationsMax());
-        node.put("StatusUpdatedAt", rows.times().appliedMs(row.modifyIndex()) / 1_000);
-        node.putArray("Events")
-                .addObject()
-                .put(
-                        "Timestamp",
-                        Instant.ofEpochMilli(rows.times().appliedMs(row.createIndex()))
-                                .toString())
-                .put("Subsystem", "Cluster")
-                .put("Message", "Node registered")
-                .putNull("Details");
-        ObjectNode volumes = node.putObject("HostVolumes");
-        spec.equipment()
+    /** A node as events and filters see it: without TLS, which only an agent's configuration tells. */
+    public ApiNode node(NodeRow row) {
+        return node(row, false);
+    }
+
+    /** A node with its resources and attributes; {@code isSecured}: whether agents require TLS. */
+    public ApiNode node(NodeRow row, boolean isSecured) {
+        Node node = row.node();
+        String httpAddr = node.attributes().getOrDefault(ADDRESS_ATTRIBUTE, "");
+        Drain drain = row.drains().current();
+        NodeResources resources = NodeResources.of(node);
+        String registered =
+                Instant.ofEpochMilli(rows.times().appliedMs(row.createIndex())).toString();
+        Map<String, Object> hostVolumes = new LinkedHashMap<>();
+        node.equipment()
                 .volumes()
-                .forEach((name, volume) -> volumes.putObject(name)
-                        .put("Name", name)
-                        .put("ReadOnly", volume.readOnly())
-                        .put("ID", volume.volumeId()));
-        hostNetworks(node.putObject("HostNetworks"), spec.equipment());
-        node.putObject("CSIControllerPlugins");
-        node.putObject("CSINodePlugins");
-        return node;
+                .forEach((name, volume) ->
+                        hostVolumes.put(name, new ApiNode.HostVolume(name, volume.readOnly(), volume.volumeId())));
+        return new ApiNode(
+                summary(row),
+                httpAddr,
+                /* tlsEnabled= */ isSecured && !httpAddr.isEmpty(),
+                node.attributes(),
+                new LinkedHashMap<>(node.meta()),
+                /* links= */ Map.of(),
+                drain == null ? null : strategy(drain),
+                resources,
+                resources.reservedOn(node),
+                node.equipment().allocationsMax(),
+                /* statusUpdatedAt= */ rows.times().appliedMs(row.modifyIndex()) / 1_000,
+                List.of(new ApiNode.Event(registered, "Cluster", "Node registered", null)),
+                hostVolumes,
+                hostNetworks(resources),
+                /* csiControllerPlugins= */ Map.of(),
+                /* csiNodePlugins= */ Map.of());
     }
 
-    private void drainStrategy(ObjectNode node, @Nullable Drain drain) {
-        if (drain == null) {
-            node.putNull("DrainStrategy");
-            return;
-        }
-        ObjectNode strategy = node.putObject("DrainStrategy");
-        strategy.put("Deadline", drain.spec().deadlineMs() * Times.NANOS_PER_MILLI);
-        strategy.put("IgnoreSystemJobs", drain.spec().ignoresSystemJobs());
-        strategy.put("StartedAt", moment(drain.startTimeMs()));
-        strategy.put("ForceDeadline", drain.forceTimeMs() == Drain.NEVER ? Times.text(0) : moment(drain.forceTimeMs()));
+    private ApiNode.DrainStrategy strategy(Drain drain) {
+        return new ApiNode.DrainStrategy(
+                drain.spec().deadlineMs() * Times.NANOS_PER_MILLI,
+                drain.spec().ignoresSystemJobs(),
+                moment(drain.startTimeMs()),
+                drain.forceTimeMs() == Drain.NEVER ? Times.text(0) : moment(drain.forceTimeMs()));
     }
 
-    private static void resources(ObjectNode node, Node spec) {
-        Resources capacity = spec.capacity();
-        Equipment equipment = spec.equipment();
-        // The capacity is what the client has found, less what is reserved.
-        long cpuMhz = found(spec, "cpu.totalcompute", 0, capacity.cpuMhz());
-        long memoryMb = found(spec, "memory.totalbytes", MEBIBYTE_BITS, capacity.memoryMb());
-        // Clients of earlier releases offer what was free when they started.
-        String disk = spec.attributes().containsKey("unique.storage.bytesoffered") ? "bytesoffered" : "bytesfree";
-        long diskMb = found(spec, "unique.storage." + disk, MEBIBYTE_BITS, capacity.diskMb());
-        ObjectNode total = node.putObject("NodeResources");
-        ObjectNode cpu = total.putObject("Cpu").put("CpuShares", cpuMhz);
-        cpu.put("TotalCpuCores", equipment.cores().ids().size());
-        ArrayNode cores = cpu.putArray("ReservableCpuCores");
-        equipment.cores().ids().forEach(cores::add);
-        total.putObject("Memory").put("MemoryMB", memoryMb);
-        total.putObject("Disk").put("DiskMB", diskMb);
-        networks(total, equipment);
-        devices(total.putArray("Devices"), equipment);
-        total.put("MinDynamicPort", equipment.ports().dynamicMin());
-        total.put("MaxDynamicPort", equipment.ports().dynamicMax());
-        ObjectNode reserved = node.putObject("ReservedResources");
-        reserved.putObject("Cpu").put("CpuShares", cpuMhz - capacity.cpuMhz());
-        reserved.putObject("Memory").put("MemoryMB", memoryMb - capacity.memoryMb());
-        reserved.putObject("Disk").put("DiskMB", diskMb - capacity.diskMb());
-        reserved.putObject("Networks")
-                .put("ReservedHostPorts", text(equipment.ports().reserved()));
-    }
-
-    private static void networks(ObjectNode resources, Equipment equipment) {
-        ArrayNode byAddress = resources.putArray("Networks");
-        ArrayNode byDevice = resources.putArray("NodeNetworks");
-        for (NodeNetwork network : equipment.networks()) {
-            network.addresses().stream()
-                    .map(NodeNetwork.Address::address)
-                    .distinct()
-                    .forEach(address -> byAddress
-                            .addObject()
-                            .put("Mode", network.mode())
-                            .put("Device", network.device())
-                            .put("IP", address));
-            ArrayNode addresses = byDevice.addObject()
-                    .put("Mode", network.mode())
-                    .put("Device", network.device())
-                    .putArray("Addresses");
-            network.addresses()
-                    .forEach(address -> addresses
-                            .addObject()
-                            .put("Alias", address.alias())
-                            .put("Address", address.address())
-                            .put("Family", address.address().contains(":") ? "ipv6" : "ipv4")
-                            .put("ReservedPorts", text(address.reserved())));
-        }
-    }
-
-    /** Each with the address that its setting has selected, as a network of that address alone. */
-    private static void hostNetworks(ObjectNode byName, Equipment equipment) {
-        for (NodeNetwork network : equipment.networks()) {
-            for (NodeNetwork.Address address : network.addresses()) {
-                String host = address.address();
+    private static Map<String, Object> hostNetworks(NodeResources resources) {
+        Map<String, Object> byName = new LinkedHashMap<>();
+        for (NodeResources.Interface network : resources.nodeNetworks()) {
+            for (NodeResources.Address address : network.addresses()) {
                 if (!address.alias().equals(NodeNetwork.DEFAULT_ALIAS)) {
-                    byName.putObject(address.alias())
-                            .put("Name", address.alias())
-                            .put("CIDR", host.isEmpty() ? "" : host + (host.contains(":") ? "/128" : "/32"))
-                            .put("Interface", network.device())
-                            .put("ReservedPorts", text(address.reserved()));
+                    byName.put(address.alias(), ApiNode.HostNetwork.of(address, network.device()));
                 }
             }
         }
-    }
-
-    private static String text(List<Equipment.PortRange> ports) {
-        return ports.stream()
-                .map(range -> range.first() == range.last() ? "" + range.first() : range.first() + "-" + range.last())
-                .collect(Collectors.joining(","));
-    }
-
-    /** The amount in an attribute, divided by two to the power of {@code shift}; at least {@code capacity}. */
-    private static long found(Node node, String attribute, int shift, int capacity) {
-        try {
-            return Math.max(capacity, Long.parseLong(node.attributes().getOrDefault(attribute, "0")) >> shift);
-        } catch (NumberFormatException embeddersOwn) {
-            return capacity;
-        }
-    }
-
-    private static void devices(ArrayNode devices, Equipment equipment) {
-        for (DeviceGroup group : equipment.devices()) {
-            ObjectNode device = devices.addObject()
-                    .put("Vendor", group.vendor())
-                    .put("Type", group.type())
-                    .put("Name", group.name());
-            ArrayNode instances = device.putArray("Instances");
-            group.instances()
-                    .forEach(one -> instances.addObject().put("ID", one.id()).put("Healthy", one.healthy()));
-        }
+        return byName;
     }
 }

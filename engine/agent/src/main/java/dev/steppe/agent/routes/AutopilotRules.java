@@ -1,18 +1,15 @@
 package dev.steppe.agent.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.jobspec.Times;
 import dev.steppe.keyvalue.AutopilotConfig;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateView;
 import java.util.List;
 
-/** The autopilot configuration of a region, as the API reads and shows it. */
+/** The autopilot configuration of a region, as the API reads it. */
 record AutopilotRules(AutopilotConfig config) {
     private static final String CLEANUP = "CleanupDeadServers";
     private static final String SILENCE = "LastContactThreshold";
@@ -24,9 +21,6 @@ record AutopilotRules(AutopilotConfig config) {
     private static final String ZONES = "EnableRedundancyZones";
     private static final String NO_MIGRATION = "DisableUpgradeMigration";
     private static final String UPGRADES = "EnableCustomUpgrades";
-
-    /** All servers are equal and are replaced by operators, so these cannot be switched on. */
-    private static final List<String> UNSUPPORTED = List.of(ZONES, NO_MIGRATION, UPGRADES);
 
     /** Of a request. */
     static final List<Field> FIELDS = List.of(
@@ -77,13 +71,21 @@ record AutopilotRules(AutopilotConfig config) {
         return Times.durationMs(config.stabilization());
     }
 
-    /** Refuses these rules if they switch on what is not supported. What {@code before} has is sent back by clients. */
+    /**
+     * Refuses these rules if they switch on what is not supported: all servers are equal, and operators replace them.
+     * Clients send back what {@code before} has.
+     */
     void refuseUnsupported(AutopilotRules before) {
-        for (String name : UNSUPPORTED) {
-            if (json().path(name).asBoolean() && !before.json().path(name).asBoolean()) {
-                throw Description.refusal(
-                        name + " is not supported: servers have no zones, and operators replace them");
-            }
+        AutopilotConfig.Unsupported now = config.unsupported();
+        AutopilotConfig.Unsupported old = before.config.unsupported();
+        refuseIf(now.redundancyZones() && !old.redundancyZones(), ZONES);
+        refuseIf(now.noUpgradeMigration() && !old.noUpgradeMigration(), NO_MIGRATION);
+        refuseIf(now.customUpgrades() && !old.customUpgrades(), UPGRADES);
+    }
+
+    private static void refuseIf(boolean isSwitchedOn, String name) {
+        if (isSwitchedOn) {
+            throw Description.refusal(name + " is not supported: servers have no zones, and operators replace them");
         }
     }
 
@@ -115,28 +117,7 @@ record AutopilotRules(AutopilotConfig config) {
         return value.asBoolean();
     }
 
-    private ObjectNode json() {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put(SILENCE, config.silentMax())
-                .put(STABILIZATION, config.stabilization())
-                .put(MISSING, config.missingMaxCount())
-                .put(VOTERS, config.votersMinCount())
-                .put(CLEANUP, config.removesDead())
-                .put(ZONES, config.unsupported().redundancyZones())
-                .put(NO_MIGRATION, config.unsupported().noUpgradeMigration())
-                .put(UPGRADES, config.unsupported().customUpgrades());
-    }
-
-    /** The configuration as the API shows it. */
-    static ObjectNode shown(StateView view) {
-        KeyValue row = AutopilotConfig.TABLE.stored(view, "");
-        return of(view).json()
-                .put("CreateIndex", row == null ? 1 : row.createIndex())
-                .put("ModifyIndex", row == null ? 1 : row.modifyIndex());
-    }
-
-    /** Stores these rules, unless others were stored since {@code index}, at which {@link #shown} read them. */
+    /** Stores these rules, unless others were stored since {@code index}, at which the client read them. */
     Write write(StateView view, long index) {
         boolean isFirst = AutopilotConfig.TABLE.stored(view, "") == null && index == 1;
         return AutopilotConfig.TABLE.put("", config, isFirst ? 0 : index);

@@ -239,7 +239,7 @@ final class EventStreams {
         for (int ordinal : rows.view().journal().nodeOrdinals()) {
             NodeRow row = rows.view().nodeAt(ordinal);
             if (row.modifyIndex() > since) {
-                ObjectNode json = new NodeWriter(rows).node(row);
+                JsonNode json = ApiJson.tree(new NodeWriter(rows).node(row));
                 String type = row.createIndex() > since ? "NodeRegistration" : "NodeEvent";
                 events.add(
                         event(row.modifyIndex(), "Node", type, json.path("ID").asText(), null, List.of(), json));

@@ -2,23 +2,18 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.FileEntry;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.client.AllocationFiles;
-import dev.steppe.client.AllocationFiles.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.NoSuchFileException;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -35,13 +30,18 @@ final class FileRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.write("GET", "/v1/client/fs/ls/{id}", "lists files of an allocation", "FileEntry[]", this::list)
+                Route.write(
+                                "GET",
+                                "/v1/client/fs/ls/{id}",
+                                "lists files of an allocation",
+                                FileEntry[].class,
+                                this::list)
                         .with("path"),
                 Route.write(
                                 "GET",
                                 "/v1/client/fs/stat/{id}",
                                 "describes a file of an allocation",
-                                "FileEntry",
+                                FileEntry.class,
                                 this::stat)
                         .with("path"),
                 new Route(
@@ -68,7 +68,7 @@ final class FileRoutes {
     }
 
     private interface FileRead {
-        JsonNode of(AllocationFiles files) throws IOException;
+        Object of(AllocationFiles files) throws IOException;
     }
 
     private CompletionStage<Written> files(Call call, FileRead read) {
@@ -96,25 +96,13 @@ final class FileRoutes {
     }
 
     private CompletionStage<Written> list(Call call) {
-        return files(call, files -> {
-            ArrayNode entries = JsonNodeFactory.instance.arrayNode();
-            files.list(path(call)).forEach(entry -> entries.add(json(entry)));
-            return entries;
-        });
+        return files(
+                call,
+                files -> files.list(path(call)).stream().map(FileEntry::of).toList());
     }
 
     private CompletionStage<Written> stat(Call call) {
-        return files(call, files -> json(files.stat(path(call))));
-    }
-
-    private static ObjectNode json(Entry entry) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("Name", entry.name())
-                .put("IsDir", entry.isDirectory())
-                .put("Size", entry.lengthBytes())
-                .put("FileMode", (entry.isDirectory() ? "d" : "-") + entry.permissions())
-                .put("ModTime", Instant.ofEpochMilli(entry.modifiedMs()).toString());
+        return files(call, files -> FileEntry.of(files.stat(path(call))));
     }
 
     /** A file, or {@code limit} bytes from {@code offset} on; any limit below 0 means the rest. */

@@ -4,10 +4,11 @@ import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.OK;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.AgentHealth;
+import dev.steppe.agent.object.AgentSelf;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
@@ -18,6 +19,7 @@ import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.raft.api.RaftStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,8 +29,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Whether an agent works: its server can write, its client is known to the servers, its certificates are valid. */
 final class HealthRoute {
-    /** The field of {@code stats.raft} in {@code /v1/agent/self} in which a server says why it takes no writes. */
-    static final String WRITE_FAULT = "write_fault";
 
     private static final String SERVER = "server";
     private static final String CLIENT = "client";
@@ -60,7 +60,7 @@ final class HealthRoute {
                 "/v1/agent/health",
                 "tells whether this agent works; status 500 if not",
                 List.of("type"),
-                "Health",
+                AgentHealth.class,
                 new Route.Later(this::answer));
     }
 
@@ -79,24 +79,15 @@ final class HealthRoute {
         boolean isOfServer = types.isEmpty() ? access.isServer() : types.contains(SERVER);
         boolean isOfClient = types.isEmpty() ? !access.clients().isEmpty() : types.contains(CLIENT);
         return (isOfServer ? serverFault(call) : CompletableFuture.completedFuture("")).thenApply(serverFault -> {
-            ObjectNode node = JsonNodeFactory.instance.objectNode();
-            if (isOfServer) {
-                put(node, SERVER, serverFault.isEmpty(), serverFault);
-            }
-            if (isOfClient) {
-                String clientFault = clientFault(access);
-                put(node, CLIENT, clientFault.isEmpty(), clientFault);
-            }
-            if (!certificates.terms().isEmpty()) {
-                put(node, "certificates", !certificates.hasEnded(), String.join("; ", certificates.warnings()));
-            }
-            boolean isOk = node.valueStream().allMatch(part -> part.path("ok").asBoolean());
-            return Answers.json(isOk ? OK : ERROR, node, call.query(), Map.of());
+            AgentHealth health = new AgentHealth(
+                    isOfServer ? AgentHealth.Part.of(serverFault) : null,
+                    isOfClient ? AgentHealth.Part.of(clientFault(access)) : null,
+                    certificates.terms().isEmpty()
+                            ? null
+                            : new AgentHealth.Part(
+                                    !certificates.hasEnded(), String.join("; ", certificates.warnings())));
+            return Answers.json(health.isOk() ? OK : ERROR, health, call.query(), Map.of());
         });
-    }
-
-    private static void put(ObjectNode node, String part, boolean isOk, String message) {
-        node.putObject(part).put("ok", isOk).put("message", message.isEmpty() ? "ok" : message);
     }
 
     /** A follower passes writes on, so they hang as well if its leader takes none. */
@@ -114,7 +105,8 @@ final class HealthRoute {
         }
         return call.regions()
                 .selfOf(region, status.leaderId())
-                .thenApply(leader -> leader.at("/stats/raft").path(WRITE_FAULT).asText());
+                .thenApply(leader -> Objects.requireNonNullElse(
+                        ApiJson.read(leader, AgentSelf.class).stats().raft().writeFault(), ""));
     }
 
     private static String clientFault(RegionAccess access) {

@@ -3,14 +3,12 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.jobspec.Times;
 import dev.steppe.keyvalue.VariableLock;
 import java.util.UUID;
 
-/** The lock of a variable in requests and responses. */
+/** The lock of a variable in requests. */
 final class LockJson {
     private static final long TTL_MIN_MS = 10_000;
     private static final long TTL_MAX_MS = 86_400_000;
@@ -34,14 +32,5 @@ final class LockJson {
             throw new RequestRefused(BAD_REQUEST, name + " of a lock must be a duration such as 15s");
         }
         return ms;
-    }
-
-    /** As its holder is told. */
-    static ObjectNode write(VariableLock lock) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("ID", lock.id())
-                .put("TTL", lock.ttlMs() + "ms")
-                .put("LockDelay", lock.delayMs() + "ms");
     }
 }

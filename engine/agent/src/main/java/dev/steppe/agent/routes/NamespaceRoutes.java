@@ -1,7 +1,6 @@
 package dev.steppe.agent.routes;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiNamespace;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
@@ -14,10 +13,8 @@ import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.Namespaces;
-import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.keyvalue.Quota;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,27 +44,35 @@ final class NamespaceRoutes {
 
     static List<Route> routes() {
         return List.of(
-                Route.read("/v1/namespaces", "lists namespaces", "Namespace[]", NamespaceRoutes::list)
+                Route.read("/v1/namespaces", "lists namespaces", ApiNamespace[].class, NamespaceRoutes::list)
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/namespace/{name}", "shows a namespace", "Namespace", NamespaceRoutes::show),
-                Route.write("PUT", "/v1/namespace", "creates or changes a namespace", "", NamespaceRoutes::put)
-                        .reading(FIELDS),
-                Route.write("PUT", "/v1/namespace/{name}", "creates or changes a namespace", "", NamespaceRoutes::put)
+                Route.read("/v1/namespace/{name}", "shows a namespace", ApiNamespace.class, NamespaceRoutes::show),
+                Route.write("PUT", "/v1/namespace", "creates or changes a namespace", void.class, NamespaceRoutes::put)
                         .reading(FIELDS),
                 Route.write(
-                        "DELETE", "/v1/namespace/{name}", "deletes an unused namespace", "", NamespaceRoutes::delete));
+                                "PUT",
+                                "/v1/namespace/{name}",
+                                "creates or changes a namespace",
+                                void.class,
+                                NamespaceRoutes::put)
+                        .reading(FIELDS),
+                Route.write(
+                        "DELETE",
+                        "/v1/namespace/{name}",
+                        "deletes an unused namespace",
+                        void.class,
+                        NamespaceRoutes::delete));
     }
 
     private static Found list(Call call, RegionState state) {
         return Found.list(
                 state,
-                () -> Listing.<ObjectNode>of(
-                                "Namespace", row -> row.path("Name").asText(), row -> row)
+                () -> Listing.<ApiNamespace>of(ApiNamespace.class, ApiNamespace::name, row -> row)
                         .write(
                                 Namespaces.names(state.view()).stream()
                                         .filter(name ->
                                                 name.startsWith(call.query().text("prefix")))
-                                        .map(name -> write(name, state.view())),
+                                        .map(name -> ApiNamespace.of(name, state.view())),
                                 call.query()),
                 Table.KEY_VALUES,
                 Table.JOBS);
@@ -76,37 +81,8 @@ final class NamespaceRoutes {
     private static Found show(Call call, RegionState state) {
         String name = call.path("name");
         return Namespaces.exists(state.view(), name)
-                ? Found.of(state, () -> write(name, state.view()), Table.KEY_VALUES)
+                ? Found.of(state, () -> ApiNamespace.of(name, state.view()), Table.KEY_VALUES)
                 : Found.nothing(state, Table.KEY_VALUES, NO_NAMESPACE);
-    }
-
-    private static ObjectNode write(String name, StateView view) {
-        KeyValueTable.Row<String, Namespace> row = Namespace.TABLE.get(view, name);
-        Namespace namespace = row == null ? Namespace.UNRESTRICTED : row.value();
-        boolean isBuiltIn = row == null && name.equals(Namespace.DEFAULT);
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("Name", name).put("Description", isBuiltIn ? "Default shared namespace" : namespace.description());
-        ObjectNode capabilities = JsonNodeFactory.instance.objectNode();
-        write(namespace.drivers(), "TaskDrivers", capabilities);
-        write(namespace.networkModes(), "NetworkModes", capabilities);
-        node.put("Quota", Quota.ASSIGNMENTS.valueOr(view, name, ""))
-                .set("Capabilities", capabilities.isEmpty() ? null : capabilities);
-        node.set("Meta", Description.objectOf(namespace.meta()));
-        KeyValueTable.Row<String, Integer> weight = QueueSettings.WEIGHTS.get(view, name);
-        if (weight != null) {
-            node.put(QueueSettingsJson.WEIGHT, weight.value());
-        }
-        node.put("CreateIndex", row == null ? 1 : row.createIndex());
-        return node.put("ModifyIndex", row == null ? 1 : row.modifyIndex());
-    }
-
-    private static void write(Namespace.AllowList list, String kind, ObjectNode capabilities) {
-        list.enabled()
-                .forEach(
-                        name -> capabilities.withArrayProperty("Enabled" + kind).add(name));
-        list.disabled()
-                .forEach(name ->
-                        capabilities.withArrayProperty("Disabled" + kind).add(name));
     }
 
     private static CompletionStage<Written> put(Call call) {

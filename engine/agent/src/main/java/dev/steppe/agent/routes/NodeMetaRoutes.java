@@ -5,10 +5,9 @@ import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
+import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
@@ -37,11 +36,16 @@ final class NodeMetaRoutes {
                 Route.report(
                                 PATH,
                                 "shows the metadata of a node",
-                                "NodeMeta",
+                                ApiNode.Metadata.class,
                                 call -> json(client(call, call.query().text("node_id"))
                                         .meta()))
                         .with("node_id"),
-                Route.write("PUT", PATH, "sets and removes metadata of a node", "NodeMeta", NodeMetaRoutes::apply)
+                Route.write(
+                                "PUT",
+                                PATH,
+                                "sets and removes metadata of a node",
+                                ApiNode.Metadata.class,
+                                NodeMetaRoutes::apply)
                         .with("node_id")
                         .reading(Field.ofQuery("NodeID", "node_id"), Field.object("Meta")));
     }
@@ -95,11 +99,7 @@ final class NodeMetaRoutes {
         throw new ServedElsewhere(address);
     }
 
-    private static JsonNode json(NodeMeta meta) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        meta.merged().forEach(json.putObject("Meta")::put);
-        meta.dynamic().forEach(json.putObject("Dynamic")::put);
-        meta.configured().forEach(json.putObject("Static")::put);
-        return json;
+    private static ApiNode.Metadata json(NodeMeta meta) {
+        return new ApiNode.Metadata(meta.merged(), new TreeMap<>(meta.dynamic()), meta.configured());
     }
 }

@@ -1,8 +1,7 @@
 package dev.steppe.agent.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiNodePool;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
@@ -16,11 +15,9 @@ import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
-import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.NodePoolDetails;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.NodePool;
-import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.refusal.Refusal;
@@ -28,7 +25,6 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -59,15 +55,24 @@ final class NodePoolRoutes {
 
     static List<Route> routes() {
         return List.of(
-                Route.read("/v1/node/pools", "lists node pools", "NodePool[]", NodePoolRoutes::list)
+                Route.read("/v1/node/pools", "lists node pools", ApiNodePool[].class, NodePoolRoutes::list)
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/node/pool/{pool}", "shows a node pool", "NodePool", NodePoolRoutes::show),
-                Route.write("PUT", "/v1/node/pools", "creates or changes a node pool", "", NodePoolRoutes::put)
-                        .reading(FIELDS),
-                Route.write("PUT", "/v1/node/pool/{pool}", "creates or changes a node pool", "", NodePoolRoutes::put)
+                Route.read("/v1/node/pool/{pool}", "shows a node pool", ApiNodePool.class, NodePoolRoutes::show),
+                Route.write("PUT", "/v1/node/pools", "creates or changes a node pool", void.class, NodePoolRoutes::put)
                         .reading(FIELDS),
                 Route.write(
-                        "DELETE", "/v1/node/pool/{pool}", "deletes an unused node pool", "", NodePoolRoutes::delete));
+                                "PUT",
+                                "/v1/node/pool/{pool}",
+                                "creates or changes a node pool",
+                                void.class,
+                                NodePoolRoutes::put)
+                        .reading(FIELDS),
+                Route.write(
+                        "DELETE",
+                        "/v1/node/pool/{pool}",
+                        "deletes an unused node pool",
+                        void.class,
+                        NodePoolRoutes::delete));
     }
 
     static SortedMap<String, NodePool> pools(StateView view) {
@@ -87,7 +92,8 @@ final class NodePoolRoutes {
                 () -> {
                     List<NodePool> rows = new ArrayList<>(pools(state.view()).values());
                     rows.removeIf(pool -> !pool.name().startsWith(call.query().text("prefix")));
-                    return Listing.<NodePool>of("NodePool", NodePool::name, pool -> write(pool, state.view()))
+                    return Listing.<NodePool>of(
+                                    ApiNodePool.class, NodePool::name, pool -> ApiNodePool.of(pool, state.view()))
                             .write(rows.stream(), call.query());
                 },
                 Table.SETTINGS,
@@ -99,33 +105,7 @@ final class NodePoolRoutes {
         NodePool pool = pools(state.view()).get(call.path("pool"));
         return pool == null
                 ? Found.nothing(state, Table.SETTINGS, NO_POOL)
-                : Found.of(state, () -> write(pool, state.view()), Table.SETTINGS, Table.KEY_VALUES);
-    }
-
-    private static ObjectNode write(NodePool pool, StateView view) {
-        KeyValueTable.Row<String, NodePoolDetails> row = NodePoolDetails.TABLE.get(view, pool.name());
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("Name", pool.name()).put("Description", pool.description());
-        node.set("Meta", row == null ? null : Description.objectOf(row.value().meta()));
-        Algorithm algorithm = pool.algorithm();
-        Boolean oversubscription = pool.memoryOversubscription();
-        if (algorithm == null && oversubscription == null) {
-            node.putNull("SchedulerConfiguration");
-        } else {
-            node.putObject("SchedulerConfiguration")
-                    .put("SchedulerAlgorithm", algorithm == null ? "" : words(algorithm))
-                    .put("MemoryOversubscriptionEnabled", oversubscription);
-        }
-        KeyValueTable.Row<String, ReservationConfig> reservation = QueueSettings.OF_POOLS.get(view, pool.name());
-        if (reservation != null) {
-            node.set(QueueSettingsJson.RESERVATION, QueueSettingsJson.write(reservation.value()));
-        }
-        node.put("CreateIndex", row == null ? 1 : row.createIndex());
-        return node.put("ModifyIndex", row == null ? 1 : row.modifyIndex());
-    }
-
-    private static String words(Algorithm algorithm) {
-        return algorithm.name().toLowerCase(Locale.ROOT);
+                : Found.of(state, () -> ApiNodePool.of(pool, state.view()), Table.SETTINGS, Table.KEY_VALUES);
     }
 
     private static CompletionStage<Written> put(Call call) {

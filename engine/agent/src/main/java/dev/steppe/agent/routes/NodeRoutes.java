@@ -3,15 +3,12 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.api.ReportedTasks;
-import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.JsonList;
@@ -49,13 +46,17 @@ final class NodeRoutes {
 
     static List<Route> routes() {
         return List.of(
-                Route.read("/v1/nodes", "lists nodes", "NodeStub[]", NodeRoutes::list)
+                Route.read("/v1/nodes", "lists nodes", ApiNode.Stub[].class, NodeRoutes::list)
                         .sharedWhile(Table.NODES)
                         .with("prefix", "os", "resources", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/node/pool/{pool}/nodes", "lists the nodes of a pool", "NodeStub[]", NodeRoutes::list)
+                Route.read(
+                                "/v1/node/pool/{pool}/nodes",
+                                "lists the nodes of a pool",
+                                ApiNode.Stub[].class,
+                                NodeRoutes::list)
                         .sharedWhile(Table.NODES)
                         .with("prefix", "os", "resources", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/node/{id}", "shows a node", "Node", NodeRoutes::show),
+                Route.read("/v1/node/{id}", "shows a node", ApiNode.class, NodeRoutes::show),
                 Route.read(
                                 "/v1/node/{id}/allocations",
                                 "lists the allocations of a node, whole",
@@ -66,7 +67,7 @@ final class NodeRoutes {
                                 "PUT",
                                 "/v1/node/{id}/drain",
                                 "drains a node, or ends that",
-                                "NodeWritten",
+                                ApiNode.Changed.class,
                                 NodeRoutes::drain)
                         .reading(
                                 Field.ofPath("NodeID", "id"),
@@ -78,14 +79,14 @@ final class NodeRoutes {
                                 "PUT",
                                 "/v1/node/{id}/eligibility",
                                 "sets whether a node takes new allocations",
-                                "NodeWritten",
+                                ApiNode.Changed.class,
                                 NodeRoutes::setEligibility)
                         .reading(Field.ofPath("NodeID", "id"), Field.text("Eligibility")),
                 Route.write(
                                 "PUT",
                                 "/v1/node/{id}/evaluate",
                                 "evaluates every job that runs on a node",
-                                "NodeWritten",
+                                ApiNode.Changed.class,
                                 NodeRoutes::evaluate)
                         .reading(Field.ofPath("NodeID", "id")));
     }
@@ -106,30 +107,16 @@ final class NodeRoutes {
                         }
                     }
                     NodeWriter writer = new NodeWriter(state.rows());
+                    boolean hasOs = call.query().flag("os");
+                    boolean hasResources = call.query().flag("resources");
                     return new Listing<NodeRow>(
-                                    "Node",
+                                    ApiNode.class,
                                     row -> Listing.place(row.ordinal()),
-                                    row -> stub(writer, row, call.query()),
+                                    row -> writer.stub(row, hasOs, hasResources),
                                     writer::node)
                             .write(rows.stream(), call.query());
                 },
                 Table.NODES);
-    }
-
-    private static JsonNode stub(NodeWriter writer, NodeRow row, Query query) {
-        ObjectNode stub = writer.stub(row);
-        if (query.flag("os") || query.flag("resources")) {
-            ObjectNode whole = writer.node(row);
-            if (query.flag("os")) {
-                stub.putObject("Attributes")
-                        .put("os.name", whole.path("Attributes").path("os.name").asText());
-            }
-            if (query.flag("resources")) {
-                stub.set("NodeResources", whole.get("NodeResources"));
-                stub.set("ReservedResources", whole.get("ReservedResources"));
-            }
-        }
-        return stub;
     }
 
     /** The node with this public id; null if there is none. */
@@ -146,18 +133,17 @@ final class NodeRoutes {
         NodeRow row = named(call.path("id"), state);
         return row == null
                 ? Found.nothing(state, Table.NODES, NO_NODE)
-                : Found.ofNode(row.node().id(), row.modifyIndex(), () -> {
-                    ObjectNode node = new NodeWriter(state.rows()).node(row);
-                    boolean isSecured = !node.path("HTTPAddr").asText().isEmpty()
-                            && call.regions().isSecured();
-                    return node.put("TLSEnabled", isSecured);
-                });
+                : Found.ofNode(
+                        row.node().id(),
+                        row.modifyIndex(),
+                        () -> new NodeWriter(state.rows())
+                                .node(row, call.regions().isSecured()));
     }
 
     private static Found allocations(Call call, RegionState state) {
         NodeRow node = named(call.path("id"), state);
         if (node == null) {
-            return Found.of(state, JsonNodeFactory.instance::arrayNode, Table.ALLOCATIONS);
+            return Found.of(state, List::of, Table.ALLOCATIONS);
         }
         String nodeId = node.node().id();
         List<Allocation> rows = call.region().feed().allocationsOn(nodeId, state);
@@ -181,8 +167,7 @@ final class NodeRoutes {
 
     private static CompletionStage<Written> propose(Call call, Command command) {
         return call.region().propose(command).thenApply(done -> {
-            ObjectNode node = JsonNodeFactory.instance.objectNode();
-            ArrayNode evaluations = node.putArray("EvalIDs");
+            List<String> evaluations = new ArrayList<>();
             StateContent content = done.state().view().content();
             int at = NewRows.firstEvaluationAfter(content, done.index() - 1);
             while (at != StateContent.NONE && content.evaluationAt(at).createIndex() == done.index()) {
@@ -191,9 +176,7 @@ final class NodeRoutes {
                         .evaluationText(content.evaluationAt(at).id()));
                 at = content.evaluationFrom(at + 1);
             }
-            node.put("EvalCreateIndex", evaluations.isEmpty() ? 0 : done.index());
-            node.put("NodeModifyIndex", done.index());
-            return new Written(done.index(), node.put("Index", done.index()));
+            return new Written(done.index(), ApiNode.Changed.of(evaluations, done.index(), done.index()));
         });
     }
 
@@ -204,7 +187,7 @@ final class NodeRoutes {
         state.view()
                 .liveAllocationsOn(node.ordinal())
                 .forEach(row -> jobs.add(row.slot().job()));
-        ArrayNode evaluations = JsonNodeFactory.instance.arrayNode();
+        List<String> evaluations = new ArrayList<>();
         CompletionStage<Long> last =
                 CompletableFuture.completedFuture(Math.max(1, state.view().index()));
         for (JobKey job : jobs) {
@@ -213,13 +196,7 @@ final class NodeRoutes {
                 return Math.max(index, done.index());
             });
         }
-        return last.thenApply(index -> {
-            ObjectNode reply = JsonNodeFactory.instance.objectNode();
-            reply.set("EvalIDs", evaluations);
-            reply.put("EvalCreateIndex", evaluations.isEmpty() ? 0 : index);
-            reply.put("NodeModifyIndex", node.modifyIndex());
-            return new Written(index, reply.put("Index", index));
-        });
+        return last.thenApply(index -> new Written(index, ApiNode.Changed.of(evaluations, node.modifyIndex(), index)));
     }
 
     /** Older clients have no body, and say only whether to drain. */

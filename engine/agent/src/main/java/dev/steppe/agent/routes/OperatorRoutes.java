@@ -6,12 +6,12 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.http.HttpStatus.TOO_MANY_REQUESTS;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.AutopilotConfiguration;
+import dev.steppe.agent.object.AutopilotHealth;
+import dev.steppe.agent.object.RaftConfiguration;
+import dev.steppe.agent.object.SchedulerConfiguration;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
@@ -27,7 +27,6 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.ChangeMembers;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.gateway.GatewayMessage.Members;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
@@ -60,27 +59,27 @@ final class OperatorRoutes {
                 Route.report(
                         "/v1/operator/raft/configuration",
                         "lists the servers of the region",
-                        "RaftConfiguration",
+                        RaftConfiguration.class,
                         OperatorRoutes::raft),
                 Route.write(
                                 "PUT",
                                 "/v1/operator/raft/transfer-leadership",
                                 "makes another server the leader",
-                                "LeadershipTransfer",
+                                RaftConfiguration.Transfer.class,
                                 OperatorRoutes::transfer)
                         .with("id", "address"),
                 Route.write(
                                 "PUT",
                                 "/v1/operator/raft/peer",
                                 "adds a server to the region, which then waits for it",
-                                "",
+                                void.class,
                                 OperatorRoutes::add)
                         .with("member", "address"),
                 Route.write(
                                 "DELETE",
                                 "/v1/operator/raft/peer",
                                 "removes a server from the region",
-                                "",
+                                void.class,
                                 OperatorRoutes::remove)
                         .with("id", "address"),
                 new Route(
@@ -88,19 +87,19 @@ final class OperatorRoutes {
                         "/v1/operator/autopilot/health",
                         "shows the health of each server; status 429 if the region is not healthy",
                         List.of(),
-                        "AutopilotHealth",
+                        AutopilotHealth.class,
                         new Route.Later(OperatorRoutes::health)),
                 Route.report(
                         "/v1/operator/autopilot/configuration",
                         "shows by which rules servers are judged",
-                        "AutopilotConfiguration",
-                        call -> AutopilotRules.shown(
+                        AutopilotConfiguration.class,
+                        call -> AutopilotConfiguration.of(
                                 call.region().feed().state().view())),
                 Route.write(
                                 "PUT",
                                 "/v1/operator/autopilot/configuration",
                                 "sets by which rules servers are judged; false if others did so since entry cas",
-                                "boolean",
+                                boolean.class,
                                 OperatorRoutes::setAutopilot)
                         .reading(AutopilotRules.FIELDS)
                         .with("cas"));
@@ -111,13 +110,13 @@ final class OperatorRoutes {
                 Route.read(
                         "/v1/operator/scheduler/configuration",
                         "shows how the region schedules",
-                        "SchedulerConfigurationAnswer",
+                        SchedulerConfiguration.Response.class,
                         OperatorRoutes::scheduler),
                 Route.write(
                                 "PUT",
                                 "/v1/operator/scheduler/configuration",
                                 "sets how the region schedules",
-                                "SchedulerConfigurationWritten",
+                                SchedulerConfiguration.Changed.class,
                                 OperatorRoutes::setScheduler)
                         .reading(
                                 Field.text("SchedulerAlgorithm"),
@@ -134,35 +133,37 @@ final class OperatorRoutes {
                                 Field.computed("CreateIndex"),
                                 Field.computed("ModifyIndex"))
                         .with("cas"),
-                Route.write("PUT", "/v1/system/gc", "collects everything that has ended", "", OperatorRoutes::collect),
+                Route.write(
+                        "PUT",
+                        "/v1/system/gc",
+                        "collects everything that has ended",
+                        void.class,
+                        OperatorRoutes::collect),
                 Route.write(
                         "PUT",
                         "/v1/system/reconcile/summaries",
                         "does nothing: summaries are always computed",
-                        "",
+                        void.class,
                         call -> CompletableFuture.completedFuture(new Written(0, null))));
     }
 
-    private static JsonNode raft(Call call) {
+    private static RaftConfiguration raft(Call call) {
         Region region = call.region();
         int leaderId = region.access().status().leaderId();
         if (leaderId < 0 && !call.query().flag("stale")) {
             throw Region.noLeader();
         }
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("Index", region.access().status().group().membershipIndex());
-        Membership membership = region.access().status().group().membership();
-        ArrayNode servers = node.putArray("Servers");
-        for (Membership.Server server : ServerRoutes.servers(region)) {
-            servers.addObject()
-                    .put("ID", ServerRoutes.idOf(region, server.memberId()))
-                    .put("Node", ServerRoutes.nameOf(region, server.memberId()))
-                    .put("Address", ServerRoutes.address(server))
-                    .put("Leader", server.memberId() == leaderId)
-                    .put("Voter", membership.isVoter(server.memberId()))
-                    .put("RaftProtocol", ServerRoutes.RAFT_PROTOCOL);
-        }
-        return node;
+        var group = region.access().status().group();
+        List<RaftConfiguration.Server> servers = group.membership().servers().stream()
+                .map(server -> new RaftConfiguration.Server(
+                        ServerRoutes.idOf(region, server.memberId()),
+                        ServerRoutes.nameOf(region, server.memberId()),
+                        ServerRoutes.address(server),
+                        /* leader= */ server.memberId() == leaderId,
+                        /* voter= */ group.membership().isVoter(server.memberId()),
+                        ServerRoutes.RAFT_PROTOCOL))
+                .toList();
+        return new RaftConfiguration(group.membershipIndex(), servers);
     }
 
     /** The server that the request names by its id or by its address. */
@@ -192,16 +193,14 @@ final class OperatorRoutes {
                 .filter(server -> server.memberId() == leaderId)
                 .findFirst()
                 .orElseThrow(Region::noLeader);
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        place(node.putObject("From"), region, leader);
-        place(node.putObject("To"), region, target);
-        node.put("Noop", leader.memberId() == target.memberId()).putNull("Err");
+        boolean isNoop = leader.memberId() == target.memberId();
+        var transfer = new RaftConfiguration.Transfer(peer(region, leader), peer(region, target), isNoop, null);
         return region.ask(id -> new ChangeMembers(id, MemberChange.LEAD, target.memberId()))
-                .thenApply(done -> new Written(0, node));
+                .thenApply(done -> new Written(0, transfer));
     }
 
-    private static void place(ObjectNode node, Region region, Membership.Server server) {
-        node.put("ID", ServerRoutes.idOf(region, server.memberId())).put("Address", ServerRoutes.address(server));
+    private static RaftConfiguration.Peer peer(Region region, Membership.Server server) {
+        return new RaftConfiguration.Peer(ServerRoutes.idOf(region, server.memberId()), ServerRoutes.address(server));
     }
 
     /** The server receives the log first, and votes after the stabilization time. */
@@ -244,9 +243,8 @@ final class OperatorRoutes {
     private static CompletionStage<HttpServer.Answer> health(Call call) {
         Region region = call.region();
         return region.read(GatewayMessage.DescribeMembers::new, Members.class).thenApply(members -> {
-            ObjectNode node = ServerHealth.of(region, members);
-            boolean isHealthy = node.path("Healthy").asBoolean();
-            return Answers.json(isHealthy ? OK : TOO_MANY_REQUESTS, node, call.query(), Map.of());
+            AutopilotHealth health = ServerHealth.of(region, members);
+            return Answers.json(health.healthy() ? OK : TOO_MANY_REQUESTS, health, call.query(), Map.of());
         });
     }
 
@@ -256,35 +254,15 @@ final class OperatorRoutes {
         long wanted = call.query().number("cas", Command.ANY_INDEX, "Invalid cas");
         return call.region()
                 .write(rules.write(call.region().feed().state().view(), wanted))
-                .thenApply(attempt -> new Written(attempt.index(), BooleanNode.valueOf(attempt.isWritten())));
+                .thenApply(attempt -> new Written(attempt.index(), attempt.isWritten()));
     }
 
     private static Found scheduler(Call call, RegionState state) {
         return Found.of(
                 state,
-                () -> {
-                    SchedulerConfig config = state.view().config();
-                    long index = state.changes().of(Set.of(Table.SETTINGS, Table.KEY_VALUES));
-                    ObjectNode node = JsonNodeFactory.instance.objectNode();
-                    ObjectNode own = node.putObject("SchedulerConfig");
-                    own.put("SchedulerAlgorithm", config.algorithm().name().toLowerCase(Locale.ROOT));
-                    own.putObject("PreemptionConfig")
-                            .put("SystemSchedulerEnabled", config.preemption().system())
-                            .put("SysBatchSchedulerEnabled", config.preemption().sysbatch())
-                            .put("BatchSchedulerEnabled", config.preemption().batch())
-                            .put("ServiceSchedulerEnabled", config.preemption().service());
-                    own.put("MemoryOversubscriptionEnabled", config.memoryOversubscription());
-                    own.put("RejectJobRegistration", config.rejectsJobs());
-                    own.put("PauseEvalBroker", config.pausesPlanning());
-                    own.set(
-                            QueueSettingsJson.RESERVATION,
-                            QueueSettingsJson.write(
-                                    QueueSettings.of(state.view()).region()));
-                    KeyValue row = Tables.SCHEDULER_CONFIGURED.stored(state.view(), "");
-                    own.put("CreateIndex", row == null ? 1 : row.createIndex());
-                    own.put("ModifyIndex", schedulerIndex(state));
-                    return node.put("Index", index);
-                },
+                () -> new SchedulerConfiguration.Response(
+                        SchedulerConfiguration.of(state.view(), schedulerIndex(state)),
+                        state.changes().of(Set.of(Table.SETTINGS, Table.KEY_VALUES))),
                 Table.SETTINGS,
                 Table.KEY_VALUES);
     }
@@ -330,9 +308,7 @@ final class OperatorRoutes {
     }
 
     private static Written updated(boolean isUpdated, long index) {
-        return new Written(
-                index,
-                JsonNodeFactory.instance.objectNode().put("Updated", isUpdated).put("Index", index));
+        return new Written(index, new SchedulerConfiguration.Changed(isUpdated, index));
     }
 
     /** The algorithm that is written so; binpack if the text is empty. */

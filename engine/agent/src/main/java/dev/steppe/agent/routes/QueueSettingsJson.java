@@ -1,8 +1,7 @@
 package dev.steppe.agent.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.command.Command;
@@ -13,9 +12,7 @@ import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.state.StateView;
-import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -27,18 +24,7 @@ final class QueueSettingsJson {
     static final String WEIGHT = "Weight";
     static final Field RESERVATION_FIELD = Field.object(RESERVATION, Field.text("After"), Field.flag("ByPriority"));
 
-    private static final String NEVER = "never";
-
     private QueueSettingsJson() {}
-
-    static ObjectNode write(ReservationConfig config) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put(
-                        "After",
-                        config.afterMs() == ReservationConfig.NEVER ? NEVER : text(Duration.ofMillis(config.afterMs())))
-                .put("ByPriority", config.byPriority());
-    }
 
     /** The write for the region's setting in {@code body}, if that changes it. */
     static List<Write> ofRegion(JsonNode body, StateView view) {
@@ -84,18 +70,13 @@ final class QueueSettingsJson {
                 Stream.concat(Stream.of(first), others.stream()).toList());
     }
 
-    /** {@code PT1H30M} becomes {@code 1h30m}. */
-    private static String text(Duration duration) {
-        return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
-    }
-
     private static ReservationConfig read(JsonNode json) {
         String after = json.path("After").asText("");
-        boolean isNever = after.isEmpty() || after.equals(NEVER);
+        boolean isNever = after.isEmpty() || after.equals(ApiQueue.Reservation.NEVER);
         long afterMs = isNever ? ReservationConfig.NEVER : Times.durationMs(after);
         if (!isNever && (afterMs < 0 || afterMs > ReservationConfig.AFTER_MAX_MS)) {
-            throw Description.refusal(
-                    RESERVATION + ".After must be a duration such as 10m, of at most 8760h, or " + NEVER);
+            throw Description.refusal(RESERVATION + ".After must be a duration such as 10m, of at most 8760h, or "
+                    + ApiQueue.Reservation.NEVER);
         }
         return new ReservationConfig(afterMs, json.path("ByPriority").asBoolean());
     }

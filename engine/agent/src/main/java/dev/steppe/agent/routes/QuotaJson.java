@@ -1,24 +1,16 @@
 package dev.steppe.agent.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
-import dev.steppe.keyvalue.KeyValueTable.Row;
 import dev.steppe.keyvalue.Quota;
-import dev.steppe.model.placement.Usage;
-import dev.steppe.model.quota.DeviceNames;
 import dev.steppe.model.quota.QuotaLimit;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Quotas and their usage in Nomad's JSON. */
+/** Reads the quota in a request. */
 final class QuotaJson {
     static final List<Field> FIELDS = List.of(
             Field.text("Name"),
@@ -114,52 +106,5 @@ final class QuotaJson {
             throw Description.refusal(field + " must be -1 to " + Integer.MAX_VALUE);
         }
         return json.path(field).asInt();
-    }
-
-    static ObjectNode specification(Row<String, Quota> row, String region) {
-        Quota quota = row.value();
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        ArrayNode limits = node.put("Name", row.key())
-                .put("Description", quota.description())
-                .putArray("Limits");
-        SortedMap<String, QuotaLimit> byRegion = new TreeMap<>(quota.otherRegions());
-        byRegion.put(region, quota.limit());
-        byRegion.forEach((name, limit) -> {
-            ObjectNode amounts = amountsIn(limits.addObject(), name)
-                    .put("CPU", limit.cpuMhz())
-                    .put("Cores", limit.coreCount())
-                    .put("MemoryMB", limit.memoryMb())
-                    .put("MemoryMaxMB", limit.memoryMaxMb());
-            ArrayNode devices = amounts.putArray("Devices");
-            limit.devices()
-                    .forEach((device, count) ->
-                            devices.addObject().put("Name", device).put("Count", count));
-        });
-        return node.put("CreateIndex", row.createIndex()).put("ModifyIndex", row.modifyIndex());
-    }
-
-    /** Fractions of devices are rounded up. {@code index}: the last change that may have concerned the usage. */
-    static ObjectNode usage(Row<String, Quota> row, String region, Usage used, long index) {
-        ObjectNode node = JsonNodeFactory.instance.objectNode().put("Name", row.key());
-        ObjectNode amounts = amountsIn(node.putObject("Used").putObject(hashOf(region)), region)
-                .put("CPU", used.cpuMhz())
-                .put("Cores", used.coreCount())
-                .put("MemoryMB", used.memoryMb())
-                .put("MemoryMaxMB", used.memoryMaxMb());
-        ArrayNode devices = amounts.putArray("Devices");
-        for (String name : row.value().limit().devices().keySet()) {
-            long count = -Math.floorDiv(-DeviceNames.thousandthsIn(used, name), Usage.WHOLE_DEVICE);
-            devices.addObject().put("Name", name).put("Count", count);
-        }
-        return node.put("CreateIndex", row.createIndex()).put("ModifyIndex", index);
-    }
-
-    private static ObjectNode amountsIn(ObjectNode limit, String region) {
-        return limit.put("Region", region).put("Hash", hashOf(region)).putObject("RegionLimit");
-    }
-
-    /** The key by which clients find the usage of a limit; a quota has one limit for each region. */
-    private static String hashOf(String region) {
-        return Base64.getEncoder().encodeToString(region.getBytes(StandardCharsets.UTF_8));
     }
 }

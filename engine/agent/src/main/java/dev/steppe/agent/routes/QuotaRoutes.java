@@ -1,6 +1,6 @@
 package dev.steppe.agent.routes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiQuota;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Listing;
@@ -30,18 +30,25 @@ final class QuotaRoutes {
 
     static List<Route> routes() {
         return List.of(
-                Route.read("/v1/quotas", "lists quotas", "Quota[]", QuotaRoutes::list)
-                        .with(LISTING),
-                Route.read("/v1/quota-usages", "lists the usage of each quota", "QuotaUsage[]", QuotaRoutes::listUsage)
+                Route.read("/v1/quotas", "lists quotas", ApiQuota[].class, QuotaRoutes::list)
                         .with(LISTING),
                 Route.read(
-                        "/v1/quota/usage/{name}", "shows the usage of a quota", "QuotaUsage", QuotaRoutes::showUsage),
-                Route.read("/v1/quota/{name}", "shows a quota", "Quota", QuotaRoutes::show),
-                Route.write("PUT", "/v1/quota", "creates or changes a quota", "", QuotaRoutes::put)
+                                "/v1/quota-usages",
+                                "lists the usage of each quota",
+                                ApiQuota.Consumption[].class,
+                                QuotaRoutes::listUsage)
+                        .with(LISTING),
+                Route.read(
+                        "/v1/quota/usage/{name}",
+                        "shows the usage of a quota",
+                        ApiQuota.Consumption.class,
+                        QuotaRoutes::showUsage),
+                Route.read("/v1/quota/{name}", "shows a quota", ApiQuota.class, QuotaRoutes::show),
+                Route.write("PUT", "/v1/quota", "creates or changes a quota", void.class, QuotaRoutes::put)
                         .reading(QuotaJson.FIELDS),
-                Route.write("PUT", "/v1/quota/{name}", "creates or changes a quota", "", QuotaRoutes::put)
+                Route.write("PUT", "/v1/quota/{name}", "creates or changes a quota", void.class, QuotaRoutes::put)
                         .reading(QuotaJson.FIELDS),
-                Route.write("DELETE", "/v1/quota/{name}", "deletes an unused quota", "", QuotaRoutes::delete));
+                Route.write("DELETE", "/v1/quota/{name}", "deletes an unused quota", void.class, QuotaRoutes::delete));
     }
 
     /** The write that gives the namespace the quota; an empty name takes its quota away. */
@@ -58,25 +65,25 @@ final class QuotaRoutes {
     private static Found list(Call call, RegionState state) {
         return Found.list(
                 state,
-                () -> page(call, state, "Quota", row -> QuotaJson.specification(row, regionOf(call))),
+                () -> page(call, state, ApiQuota.class, row -> ApiQuota.of(row, regionOf(call))),
                 Table.KEY_VALUES);
     }
 
     private static Found listUsage(Call call, RegionState state) {
         return Found.list(
                 state,
-                () -> page(call, state, "QuotaUsage", row -> usage(call, state, row)),
+                () -> page(call, state, ApiQuota.Consumption.class, row -> usage(call, state, row)),
                 Table.KEY_VALUES,
                 Table.ALLOCATIONS);
     }
 
     private static Found.Body page(
-            Call call, RegionState state, String schema, Function<Row<String, Quota>, ObjectNode> writer) {
-        return Listing.<ObjectNode>of(schema, row -> row.path("Name").asText(), row -> row)
+            Call call, RegionState state, Class<?> schema, Function<Row<String, Quota>, ?> writer) {
+        return Listing.<Row<String, Quota>>of(schema, Row::key, writer)
                 .write(
                         Quota.TABLE.keys(state.view()).stream()
                                 .filter(name -> name.startsWith(call.query().text("prefix")))
-                                .map(name -> writer.apply(Objects.requireNonNull(Quota.TABLE.get(state.view(), name)))),
+                                .map(name -> Objects.requireNonNull(Quota.TABLE.get(state.view(), name))),
                         call.query());
     }
 
@@ -85,9 +92,7 @@ final class QuotaRoutes {
         return row == null
                 ? Found.nothing(state, Table.KEY_VALUES, NO_QUOTA)
                 : Found.ofKey(
-                        Quota.TABLE.storedKey(row.key()),
-                        row.modifyIndex(),
-                        () -> QuotaJson.specification(row, regionOf(call)));
+                        Quota.TABLE.storedKey(row.key()), row.modifyIndex(), () -> ApiQuota.of(row, regionOf(call)));
     }
 
     private static Found showUsage(Call call, RegionState state) {
@@ -97,9 +102,9 @@ final class QuotaRoutes {
                 : Found.of(state, () -> usage(call, state, row), Table.KEY_VALUES, Table.ALLOCATIONS);
     }
 
-    private static ObjectNode usage(Call call, RegionState state, Row<String, Quota> row) {
+    private static ApiQuota.Consumption usage(Call call, RegionState state, Row<String, Quota> row) {
         long index = state.changes().of(EnumSet.of(Table.KEY_VALUES, Table.ALLOCATIONS));
-        return QuotaJson.usage(row, regionOf(call), state.view().quotaUsage(row.key()), index);
+        return ApiQuota.Consumption.of(row, regionOf(call), state.view().quotaUsage(row.key()), index);
     }
 
     private static CompletionStage<Written> put(Call call) {

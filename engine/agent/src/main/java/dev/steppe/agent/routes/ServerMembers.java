@@ -3,10 +3,10 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.OK;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.HttpServer;
+import dev.steppe.agent.object.AgentSelf;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.Member;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.state.Region;
@@ -50,24 +50,20 @@ final class ServerMembers {
                     region, memberId, address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
         }
 
-        ObjectNode write(boolean isAlive) {
-            ObjectNode node = JsonNodeFactory.instance.objectNode();
-            node.put("Name", ServerRoutes.nameOf(region, memberId));
-            node.put("Addr", host);
-            node.put("Port", port);
-            node.putObject("Tags")
-                    .put("role", "nomad")
-                    .put("region", region)
-                    .put("port", Integer.toString(port))
-                    .put("rpc_addr", host)
-                    .put("id", new PublicIds(region).serverText(memberId))
-                    .put("raft_vsn", ServerRoutes.RAFT_PROTOCOL);
-            return node.put("Status", isAlive ? "alive" : "failed");
+        Member write(boolean isAlive) {
+            return write(isAlive, null, null);
+        }
+
+        Member write(boolean isAlive, @Nullable String datacenter, @Nullable String build) {
+            String id = new PublicIds(region).serverText(memberId);
+            var tags = new Member.Tags(
+                    "nomad", region, Integer.toString(port), host, id, ServerRoutes.RAFT_PROTOCOL, datacenter, build);
+            return new Member(ServerRoutes.nameOf(region, memberId), host, port, tags, isAlive ? "alive" : "failed");
         }
     }
 
     /** The server of this process; null if it is no member. */
-    static @Nullable ObjectNode own(Region region) {
+    static @Nullable Member own(Region region) {
         int ownId = region.access().status().memberId();
         return ServerRoutes.servers(region).stream()
                 .filter(server -> server.memberId() == ownId)
@@ -76,33 +72,28 @@ final class ServerMembers {
                 .orElse(null);
     }
 
-    private static ObjectNode own(Region region, Server server) {
-        ObjectNode member = server.write(true);
-        member.withObjectProperty("Tags")
-                .put("dc", region.access().places().datacenter())
-                .put("build", NomadVersion.API_VERSION);
-        return member;
+    private static Member own(Region region, Server server) {
+        return server.write(true, region.access().places().datacenter(), NomadVersion.API_VERSION);
     }
 
     CompletionStage<HttpServer.Answer> answer(Call call) {
         Region own = call.region();
         Regions regions = call.regions();
-        List<CompletableFuture<List<JsonNode>>> parts = new ArrayList<>();
+        List<CompletableFuture<List<Member>>> parts = new ArrayList<>();
         for (String name : call.query().flag(LOCAL) ? List.of(own.name()) : regions.allNames()) {
             parts.add(regions.has(name) ? here(regions, regions.named(name)) : elsewhere(regions, name));
         }
         return all(parts).thenApply(byRegion -> {
-            ObjectNode node = JsonNodeFactory.instance.objectNode();
-            node.put("ServerName", "server-" + own.access().status().memberId());
-            node.put("ServerRegion", own.name());
-            node.put("ServerDC", own.access().places().datacenter());
-            ArrayNode members = node.putArray("Members");
-            byRegion.forEach(members::addAll);
-            return Answers.json(OK, node, call.query(), Map.of());
+            var members = new Member.All(
+                    "server-" + own.access().status().memberId(),
+                    own.name(),
+                    own.access().places().datacenter(),
+                    byRegion.stream().flatMap(List::stream).toList());
+            return Answers.json(OK, members, call.query(), Map.of());
         });
     }
 
-    private CompletableFuture<List<JsonNode>> here(Regions regions, Region region) {
+    private CompletableFuture<List<Member>> here(Regions regions, Region region) {
         CompletableFuture<Members> ofLeader = region.access().status().leaderId() < 0
                 ? CompletableFuture.completedFuture(NO_LEADER)
                 : region.read(GatewayMessage.DescribeMembers::new, Members.class)
@@ -114,7 +105,7 @@ final class ServerMembers {
                 .toList()));
     }
 
-    private CompletableFuture<JsonNode> member(Regions regions, Region region, Server server, Members ofLeader) {
+    private CompletableFuture<Member> member(Regions regions, Region region, Server server, Members ofLeader) {
         if (server.memberId() == region.access().status().memberId()) {
             return CompletableFuture.completedFuture(own(region, server));
         }
@@ -135,16 +126,15 @@ final class ServerMembers {
     }
 
     /** Only a server itself knows its datacenter and its build. */
-    private static JsonNode withOwnTags(Server server, JsonNode self) {
-        ObjectNode member = server.write(true);
-        self.at("/member/Tags")
-                .properties()
-                .forEach(tag -> member.withObjectProperty("Tags").putIfAbsent(tag.getKey(), tag.getValue()));
-        return member;
+    private static Member withOwnTags(Server server, JsonNode self) {
+        Member own = ApiJson.read(self, AgentSelf.class).member();
+        return own == null
+                ? server.write(true)
+                : server.write(true, own.tags().datacenter(), own.tags().build());
     }
 
     /** As an agent of the region lists them; if it does not answer, those of the configuration. */
-    private CompletableFuture<List<JsonNode>> elsewhere(Regions regions, String name) {
+    private CompletableFuture<List<Member>> elsewhere(Regions regions, String name) {
         return regions.read(name, "/v1/agent/members?" + LOCAL + "=true")
                 .thenCompose(answer -> answer == null
                         ? configured(regions, name)
@@ -153,15 +143,14 @@ final class ServerMembers {
     }
 
     /** Agents of earlier releases list the servers of all regions. */
-    private static List<JsonNode> of(String region, JsonNode answer) {
-        return answer.path("Members")
-                .valueStream()
-                .filter(member -> member.at("/Tags/region").asText().equals(region))
+    private static List<Member> of(String region, JsonNode answer) {
+        return ApiJson.read(answer, Member.All.class).members().stream()
+                .filter(member -> member.tags().region().equals(region))
                 .toList();
     }
 
-    private CompletableFuture<List<JsonNode>> configured(Regions regions, String name) {
-        List<CompletableFuture<JsonNode>> members = new ArrayList<>();
+    private CompletableFuture<List<Member>> configured(Regions regions, String name) {
+        List<CompletableFuture<Member>> members = new ArrayList<>();
         regions.remoteServers(name).forEach((memberId, address) -> {
             Server server = Server.at(name, memberId, address);
             members.add(probe.isAlive(server.host(), server.port()).thenApply(server::write));

@@ -1,10 +1,7 @@
 package dev.steppe.agent.routes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import dev.steppe.agent.object.AgentSelf;
+import dev.steppe.agent.object.Member;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.state.NodeClient;
@@ -17,11 +14,17 @@ import dev.steppe.raft.quorum.Membership;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Routes about the servers: who they are, and who leads. */
 final class ServerRoutes {
     /** To tools, version 3 means that servers have ids and may be learners. */
     static final String RAFT_PROTOCOL = "3";
+
+    private static final List<String> PLANNED_TYPES = Stream.of(JobType.values())
+            .map(type -> type.name().toLowerCase(Locale.ROOT))
+            .toList();
 
     private final HealthRoute health;
     private final ServerMembers members = new ServerMembers();
@@ -38,24 +41,34 @@ final class ServerRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.report("/v1/regions", "lists the regions", "string[]", ServerRoutes::regions),
-                Route.report("/v1/status/leader", "names the address of the leader", "string", ServerRoutes::leader),
-                Route.report("/v1/status/peers", "lists the addresses of the servers", "string[]", ServerRoutes::peers),
+                Route.report(
+                        "/v1/regions",
+                        "lists the regions",
+                        String[].class,
+                        call -> call.regions().allNames()),
+                Route.report(
+                        "/v1/status/leader", "names the address of the leader", String.class, ServerRoutes::leader),
+                Route.report(
+                        "/v1/status/peers", "lists the addresses of the servers", String[].class, ServerRoutes::peers),
                 new Route(
                         "GET",
                         "/v1/agent/members",
                         "lists the servers of all regions",
                         List.of(ServerMembers.LOCAL),
-                        "Members",
+                        Member.All.class,
                         new Route.Later(members::answer)),
-                Route.report("/v1/agent/self", "shows this agent", "Self", this::self),
-                Route.report("/v1/agent/servers", "lists addresses for clients", "string[]", ServerRoutes::peers),
+                Route.report("/v1/agent/self", "shows this agent", AgentSelf.class, this::self),
+                Route.report("/v1/agent/servers", "lists addresses for clients", String[].class, ServerRoutes::peers),
                 health.route(),
-                Route.report("/v1/agent/schedulers", "shows the planners of this server", "Planners", this::planners),
+                Route.report(
+                        "/v1/agent/schedulers",
+                        "shows the planners of this server",
+                        AgentSelf.Planners.class,
+                        this::planners),
                 Route.report(
                         "/v1/agent/schedulers/config",
                         "shows how many planners this server has",
-                        "PlannerSettings",
+                        AgentSelf.PlannerSettings.class,
                         ServerRoutes::plannerSettings));
     }
 
@@ -81,101 +94,68 @@ final class ServerRoutes {
         return "server-" + memberId + "." + region;
     }
 
-    private static JsonNode regions(Call call) {
-        ArrayNode names = JsonNodeFactory.instance.arrayNode();
-        call.regions().allNames().forEach(names::add);
-        return names;
-    }
-
-    private static JsonNode leader(Call call) {
+    private static String leader(Call call) {
         int leaderId = call.region().access().status().leaderId();
         return servers(call.region()).stream()
                 .filter(server -> server.memberId() == leaderId)
                 .findFirst()
-                .map(server -> TextNode.valueOf(address(server)))
+                .map(ServerRoutes::address)
                 .orElseThrow(Region::noLeader);
     }
 
-    private static JsonNode peers(Call call) {
-        ArrayNode addresses = JsonNodeFactory.instance.arrayNode();
-        servers(call.region()).forEach(server -> addresses.add(address(server)));
-        return addresses;
+    private static List<String> peers(Call call) {
+        return servers(call.region()).stream().map(ServerRoutes::address).toList();
     }
 
-    private JsonNode self(Call call) {
+    private AgentSelf self(Call call) {
         Region region = call.region();
         RaftStatus status = region.access().status();
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        ObjectNode config = node.putObject("config");
-        config.put("Region", region.name());
         RegionAccess.Places places = region.access().places();
-        config.put("Datacenter", places.datacenter());
-        config.put("NodeName", places.name().isEmpty() ? "server-" + status.memberId() : places.name());
-        config.putObject("Version").put("Version", NomadVersion.API_VERSION);
-        config.putObject("ACL").put("Enabled", false);
-        config.putObject("UI").put("Enabled", false).put("ShowCLIHints", false); // There is no web page to point to.
-        config.putObject("Server")
-                .put("Enabled", true)
-                .put("NumSchedulers", region.access().planners());
         List<NodeClient> clients = region.access().clients();
-        config.putObject("Client").put("Enabled", !clients.isEmpty());
-        node.set("member", ServerMembers.own(region));
-        ObjectNode stats = node.putObject("stats");
-        stats.putObject("nomad")
-                .put("server", "true")
-                .put("leader", Boolean.toString(status.role() == RaftStatus.Role.LEADER))
-                .put("known_regions", Integer.toString(call.regions().allNames().size()));
-        if (!clients.isEmpty()) {
-            String nodeId = clients.get(0).runtime().node().id();
-            stats.putObject("client").put("node_id", region.ids().nodeText(nodeId));
-        }
-        ObjectNode raft = stats.putObject("raft")
-                .put("state", status.role().name())
-                .put("term", Long.toString(status.term()))
-                .put("last_log_index", Long.toString(status.indexes().lastIndex()))
-                .put("commit_index", Long.toString(status.indexes().commitIndex()))
-                .put("applied_index", Long.toString(status.indexes().appliedIndex()));
-        String writeFault = health.writeFault(region);
-        if (!writeFault.isEmpty()) {
-            raft.put(HealthRoute.WRITE_FAULT, writeFault);
-        }
-        return node;
+        var config = new AgentSelf.Config(
+                region.name(),
+                places.datacenter(),
+                places.name().isEmpty() ? "server-" + status.memberId() : places.name(),
+                new AgentSelf.Version(NomadVersion.API_VERSION),
+                /* acl= */ new AgentSelf.Feature(false),
+                AgentSelf.Ui.NONE,
+                new AgentSelf.Server(true, region.access().planners()),
+                /* client= */ new AgentSelf.Feature(!clients.isEmpty()));
+        var stats = new AgentSelf.Stats(
+                new AgentSelf.ServerStats(
+                        "true",
+                        Boolean.toString(status.role() == RaftStatus.Role.LEADER),
+                        Integer.toString(call.regions().allNames().size())),
+                clients.isEmpty()
+                        ? null
+                        : new AgentSelf.ClientStats(region.ids()
+                                .nodeText(clients.get(0).runtime().node().id())),
+                AgentSelf.RaftStats.of(status, health.writeFault(region)));
+        return new AgentSelf(config, ServerMembers.own(region), stats);
     }
 
-    private JsonNode planners(Call call) {
+    private AgentSelf.Planners planners(Call call) {
         Region region = call.region();
         RaftStatus status = region.access().status();
         boolean isPaused = region.feed().state().view().config().pausesPlanning();
         boolean isPlanning = status.role() == RaftStatus.Role.LEADER && !isPaused;
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("server_id", nameOf(region, status.memberId()));
-        ArrayNode list = node.putArray("schedulers");
-        for (int i = 0; i < region.access().planners(); i++) {
-            ObjectNode planner = list.addObject();
-            planner.put("id", nameOf(region, status.memberId()) + "-planner-" + i);
-            plannedTypes(planner);
-            planner.put("started", started.toString());
-            planner.put("status", isPlanning ? "Started" : "Paused");
-            if (!isPlanning) { // What a working planner does at this moment is not published.
-                planner.put("workload_status", "Paused");
-            }
-        }
-        return node;
+        String server = nameOf(region, status.memberId());
+        List<AgentSelf.Planner> planners = IntStream.range(0, region.access().planners())
+                .mapToObj(i -> new AgentSelf.Planner(
+                        server + "-planner-" + i,
+                        PLANNED_TYPES,
+                        started.toString(),
+                        isPlanning ? "Started" : "Paused",
+                        /* workloadStatus= */ isPlanning ? null : "Paused"))
+                .toList();
+        return new AgentSelf.Planners(server, planners);
     }
 
-    private static JsonNode plannerSettings(Call call) {
+    private static AgentSelf.PlannerSettings plannerSettings(Call call) {
         Region region = call.region();
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("server_id", nameOf(region, region.access().status().memberId()));
-        node.put("num_schedulers", region.access().planners());
-        plannedTypes(node);
-        return node;
-    }
-
-    private static void plannedTypes(ObjectNode node) {
-        ArrayNode types = node.putArray("enabled_schedulers");
-        for (JobType type : JobType.values()) {
-            types.add(type.name().toLowerCase(Locale.ROOT));
-        }
+        return new AgentSelf.PlannerSettings(
+                nameOf(region, region.access().status().memberId()),
+                region.access().planners(),
+                PLANNED_TYPES);
     }
 }

@@ -4,11 +4,12 @@ import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
+import dev.steppe.agent.object.AllocationStats;
+import dev.steppe.agent.object.NodeStats;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
@@ -35,43 +36,43 @@ final class UsageRoutes {
                         "/v1/client/allocation/{id}/stats",
                         "shows what an allocation uses",
                         List.of(),
-                        "AllocationStats",
+                        AllocationStats.class,
                         new Route.Later(call -> answer(call, allocation(call)))),
                 new Route(
                         "GET",
                         "/v1/client/stats",
                         "shows what a node uses",
                         List.of("node_id"),
-                        "NodeStats",
+                        NodeStats.class,
                         new Route.Later(call -> answer(call, node(call)))));
     }
 
-    private static CompletionStage<Answer> answer(Call call, CompletionStage<JsonNode> usage) {
+    private static CompletionStage<Answer> answer(Call call, CompletionStage<?> usage) {
         return usage.thenApply(json -> Answers.json(OK, json, call.query(), Map.of()));
     }
 
-    private static CompletionStage<JsonNode> allocation(Call call) {
+    private static CompletionStage<AllocationStats> allocation(Call call) {
         AllocationId id = call.region().ids().allocation(call.path("id"));
         NodeClient client = id == null ? null : call.region().access().clientOf(id);
         if (id != null && client != null) {
             ClientRuntime runtime = client.runtime();
-            return runtime.measureTasks(id).thenApply(tasks -> UsageWriter.allocation(tasks, coreMhz(runtime)));
+            return runtime.measureTasks(id).thenApply(tasks -> AllocationStats.of(tasks, coreMhz(runtime)));
         }
         Allocation row = TaskRoutes.row(call);
         NodeRow node = call.region().access().view().node(row.nodeId());
         if (node == null || !NodeWriter.isSimulated(node.node())) {
             throw unreachable();
         }
-        return CompletableFuture.completedFuture(UsageWriter.simulatedAllocation(row));
+        return CompletableFuture.completedFuture(AllocationStats.simulated(row));
     }
 
-    private static CompletionStage<JsonNode> node(Call call) {
+    private static CompletionStage<NodeStats> node(Call call) {
         String wanted = call.query().text("node_id");
         for (NodeClient client : call.region().access().clients()) {
             ClientRuntime runtime = client.runtime();
             if (wanted.isEmpty()
                     || wanted.equals(call.region().ids().nodeText(runtime.node().id()))) {
-                return runtime.measureMachine().thenApply(machine -> UsageWriter.machine(machine, coreMhz(runtime)));
+                return runtime.measureMachine().thenApply(machine -> NodeStats.of(machine, coreMhz(runtime)));
             }
         }
         RegionState state = call.region().feed().state();
@@ -87,7 +88,7 @@ final class UsageRoutes {
         } else if (!NodeWriter.isSimulated(row.node())) {
             throw unreachable();
         }
-        return CompletableFuture.completedFuture(UsageWriter.simulatedMachine(row, state.view()));
+        return CompletableFuture.completedFuture(NodeStats.simulated(row, state.view()));
     }
 
     private static RequestRefused unreachable() {

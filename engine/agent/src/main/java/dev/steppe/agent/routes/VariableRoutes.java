@@ -3,9 +3,8 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiVariable;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Listing;
@@ -21,8 +20,11 @@ import dev.steppe.jobspec.Times;
 import dev.steppe.model.keyvalue.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes of variables. The server that takes a request encrypts and decrypts; the log and the other servers see only
@@ -39,14 +41,18 @@ final class VariableRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.read("/v1/vars", "lists variables without their items", "VariableStub[]", VariableRoutes::list)
+                Route.read(
+                                "/v1/vars",
+                                "lists variables without their items",
+                                ApiVariable.Stub[].class,
+                                VariableRoutes::list)
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/var/{variable}", "shows a variable", "Variable", VariableRoutes::show),
+                Route.read("/v1/var/{variable}", "shows a variable", ApiVariable.class, VariableRoutes::show),
                 Route.write(
                                 "PUT",
                                 "/v1/var/{variable}",
                                 "writes or locks a variable; status 409 if cas is not its index, or a lock forbids it",
-                                "Variable",
+                                ApiVariable.class,
                                 call -> VariableWrites.put(call, path(call), wallClock))
                         .reading(
                                 Field.text("Path"),
@@ -61,7 +67,7 @@ final class VariableRoutes {
                                 "DELETE",
                                 "/v1/var/{variable}",
                                 "removes a variable; status 204, or 409 as above",
-                                "",
+                                void.class,
                                 call -> VariableWrites.remove(call, path(call), wallClock))
                         .with("cas"));
     }
@@ -85,7 +91,7 @@ final class VariableRoutes {
                 () -> {
                     List<KeyValue> rows = new ArrayList<>(state.view().keyValues(place, "", Integer.MAX_VALUE));
                     rows.removeIf(row -> !VariablePath.ofKey(row.key()).path().startsWith(prefix));
-                    return Listing.of("VariableStub", KeyValue::key, VariableRoutes::stub)
+                    return Listing.of(ApiVariable.Stub.class, KeyValue::key, VariableRoutes::stub)
                             .write(rows.stream(), call.query());
                 },
                 Table.KEY_VALUES);
@@ -96,21 +102,20 @@ final class VariableRoutes {
         KeyValue row = state.view().keyValue(key);
         return row == null
                 ? Found.nothing(state, Table.KEY_VALUES, "variable not found")
-                : Found.ofKey(key, row.modifyIndex(), () -> whole(call.region(), row));
+                : Found.ofKey(key, row.modifyIndex(), () -> whole(call.region(), row, null));
     }
 
     /** A variable without its items. */
-    static ObjectNode stub(KeyValue row) {
+    static ApiVariable.Stub stub(KeyValue row) {
         VariablePath path = VariablePath.ofKey(row.key());
         VariableCipher.Times times = times(row);
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("Namespace", path.namespace())
-                .put("Path", path.path())
-                .put("CreateIndex", row.createIndex())
-                .put("ModifyIndex", row.modifyIndex())
-                .put("CreateTime", times.createdMs() * Times.NANOS_PER_MILLI)
-                .put("ModifyTime", times.modifiedMs() * Times.NANOS_PER_MILLI);
+        return new ApiVariable.Stub(
+                path.namespace(),
+                path.path(),
+                row.createIndex(),
+                row.modifyIndex(),
+                times.createdMs() * Times.NANOS_PER_MILLI,
+                times.modifiedMs() * Times.NANOS_PER_MILLI);
     }
 
     static VariableCipher.Times times(KeyValue row) {
@@ -126,11 +131,13 @@ final class VariableRoutes {
     }
 
     /** A variable with its items. */
-    static ObjectNode whole(Region region, KeyValue row) {
+    static ApiVariable whole(Region region, KeyValue row, ApiVariable.@Nullable Lock lock) {
         try {
-            byte[] items =
+            byte[] json =
                     region.access().variables().decrypt(row.key(), row.value().bytes());
-            return stub(row).set("Items", Call.parsed(items));
+            Map<String, String> items = new LinkedHashMap<>();
+            Call.parsed(json).forEachEntry((name, value) -> items.put(name, value.asText()));
+            return new ApiVariable(stub(row), items, lock);
         } catch (OperatingFault fault) {
             throw refusal(fault);
         } catch (IOException impossible) { // The message would have items.

@@ -7,9 +7,9 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiVariable;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route.Written;
@@ -136,9 +136,7 @@ final class VariableWrites {
     }
 
     private static byte[] bytes(Map<String, String> items) {
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        items.forEach(node::put);
-        return Answers.jsonBytes(node, false);
+        return Answers.jsonBytes(items, false);
     }
 
     private CompletionStage<Written> begin() {
@@ -244,36 +242,24 @@ final class VariableWrites {
 
     /** {@code before}: the value that was replaced, or stays. */
     private Written written(Write change, @Nullable KeyValue before, @Nullable VariableLock lock, long index) {
-        ObjectNode variable;
-        switch (change.kind()) {
-            case PUT ->
-                variable = VariableRoutes.whole(
-                        call.region(),
-                        new KeyValue(path.key(), change.value(), before == null ? index : before.createIndex(), index));
-            case CHECK ->
-                variable = before == null ? JsonNodeFactory.instance.objectNode() : VariableRoutes.stub(before);
-            default -> {
-                return new Written(NO_CONTENT, index, null);
+        ApiVariable.Lock shown = lock == null || kind == Kind.PUT ? null : ApiVariable.Lock.of(lock);
+        return switch (change.kind()) {
+            case PUT -> {
+                KeyValue row =
+                        new KeyValue(path.key(), change.value(), before == null ? index : before.createIndex(), index);
+                yield new Written(index, VariableRoutes.whole(call.region(), row, shown));
             }
-        }
-        if (lock != null && kind != Kind.PUT) {
-            variable.set("Lock", LockJson.write(lock));
-        }
-        return new Written(index, variable);
+            case CHECK ->
+                new Written(index, new ApiVariable(VariableRoutes.stub(Objects.requireNonNull(before)), null, shown));
+            default -> new Written(NO_CONTENT, index, null);
+        };
     }
 
     /** The current value, or a variable without items if there is none. */
     private Written conflict(StateView view, @Nullable KeyValue row) {
-        ObjectNode nothing = JsonNodeFactory.instance
-                .objectNode()
-                .put("Namespace", path.namespace())
-                .put("Path", path.path())
-                .put("CreateIndex", 0)
-                .put("ModifyIndex", 0)
-                .put("CreateTime", 0)
-                .put("ModifyTime", 0);
-        nothing.putObject("Items");
-        return new Written(
-                CONFLICT, Math.max(1, view.index()), row == null ? nothing : VariableRoutes.whole(call.region(), row));
+        ApiVariable current = row == null
+                ? new ApiVariable(new ApiVariable.Stub(path.namespace(), path.path(), 0, 0, 0, 0), Map.of(), null)
+                : VariableRoutes.whole(call.region(), row, null);
+        return new Written(CONFLICT, Math.max(1, view.index()), current);
     }
 }

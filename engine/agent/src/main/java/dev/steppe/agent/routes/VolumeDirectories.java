@@ -4,9 +4,9 @@ import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiVolume;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
@@ -41,7 +41,7 @@ final class VolumeDirectories {
                                 "PUT",
                                 PATH + "{volume}",
                                 "lets jobs use a directory of this node; for servers",
-                                "VolumeDirectory",
+                                ApiVolume.Directory.class,
                                 call -> add(
                                                 client(call),
                                                 call.path("volume"),
@@ -53,7 +53,7 @@ final class VolumeDirectories {
                                 "DELETE",
                                 PATH + "{volume}",
                                 "ends the use of a directory of this node; for servers",
-                                "VolumeDirectory",
+                                ApiVolume.Directory.class,
                                 call -> remove(client(call), call.path("volume"))
                                         .thenApply(unused -> written("")))
                         .with("node_id"));
@@ -64,7 +64,7 @@ final class VolumeDirectories {
     }
 
     private static Written written(String path) {
-        return new Written(0, JsonNodeFactory.instance.objectNode().put("HostPath", path));
+        return new Written(0, new ApiVolume.Directory(path));
     }
 
     private static ClientRuntime client(Call call) {

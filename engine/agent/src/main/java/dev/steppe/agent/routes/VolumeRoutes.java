@@ -3,12 +3,11 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiVolume;
+import dev.steppe.agent.object.Indexes;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
@@ -22,7 +21,6 @@ import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.Namespaces;
-import dev.steppe.jobspec.Times;
 import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.VolumeDetails;
 import dev.steppe.model.job.Job;
@@ -91,7 +89,7 @@ final class VolumeRoutes {
 
     static List<Route> routes() {
         return List.of(
-                Route.read("/v1/volumes", "lists registered volumes", "VolumeStub[]", VolumeRoutes::list)
+                Route.read("/v1/volumes", "lists registered volumes", ApiVolume.Stub[].class, VolumeRoutes::list)
                         .with(
                                 "type",
                                 "prefix",
@@ -102,36 +100,40 @@ final class VolumeRoutes {
                                 "per_page",
                                 "next_token",
                                 "reverse"),
-                Route.read("/v1/plugins", "lists the CSI plugins of nodes", "PluginStub[]", VolumeRoutes::plugins)
+                Route.read(
+                                "/v1/plugins",
+                                "lists the CSI plugins of nodes",
+                                ApiVolume.Plugin[].class,
+                                VolumeRoutes::plugins)
                         .with("type", "prefix"),
-                Route.read("/v1/volume/host/{id}", "shows a host volume", "Volume", show(Kind.HOST)),
-                Route.read("/v1/volume/csi/{id}", "shows a CSI volume", "Volume", show(Kind.CSI)),
+                Route.read("/v1/volume/host/{id}", "shows a host volume", ApiVolume.class, show(Kind.HOST)),
+                Route.read("/v1/volume/csi/{id}", "shows a CSI volume", ApiVolume.class, show(Kind.CSI)),
                 Route.write(
                                 "PUT",
                                 "/v1/volume/host/register",
                                 "registers a directory of a node, or changes it",
-                                "VolumeWritten",
+                                ApiVolume.Registered.class,
                                 VolumeRoutes::register)
                         .reading(FIELDS),
                 Route.write(
                                 "PUT",
                                 "/v1/volume/host/create",
                                 "makes a directory on a node, and registers it",
-                                "VolumeWritten",
+                                ApiVolume.Registered.class,
                                 VolumeRoutes::create)
                         .reading(FIELDS),
                 Route.write(
                                 "DELETE",
                                 "/v1/volume/host/{id}",
                                 "removes an unused host volume, and the directory that was created for it",
-                                "VolumeDeleted",
+                                ApiVolume.Deleted.class,
                                 delete(Kind.HOST))
                         .with("force"),
                 Route.write(
                         "DELETE",
                         "/v1/volume/csi/{id}",
                         "removes an unused CSI volume; its data stay",
-                        "VolumeDeleted",
+                        ApiVolume.Deleted.class,
                         delete(Kind.CSI)));
     }
 
@@ -149,7 +151,7 @@ final class VolumeRoutes {
                             || !isAsked(query.text("node_id"), nodeId(volume, state))
                             || !isAsked(query.text("plugin_id"), pluginId(volume, state)));
                     return Listing.<Volume>of(
-                                    "VolumeStub",
+                                    ApiVolume.Stub.class,
                                     volume -> volume.namespace() + " " + volume.id(),
                                     volume -> stub(volume, state))
                             .write(rows.stream(), query);
@@ -174,16 +176,9 @@ final class VolumeRoutes {
                         });
                     }
                     counts.keySet().removeIf(id -> !id.startsWith(call.query().text("prefix")));
-                    ArrayNode list = JsonNodeFactory.instance.arrayNode();
-                    counts.forEach((id, count) -> list.addObject()
-                            .put("ID", id)
-                            .put("Provider", "")
-                            .put("ControllerRequired", false)
-                            .put("ControllersHealthy", 0)
-                            .put("ControllersExpected", 0)
-                            .put("NodesHealthy", count[0])
-                            .put("NodesExpected", count[1]));
-                    return list;
+                    List<ApiVolume.Plugin> plugins = new ArrayList<>();
+                    counts.forEach((id, count) -> plugins.add(ApiVolume.Plugin.of(id, count[0], count[1])));
+                    return plugins;
                 },
                 Table.NODES);
     }
@@ -243,50 +238,46 @@ final class VolumeRoutes {
         return volume != null && volume.kind() == kind ? volume : null;
     }
 
-    private static ObjectNode stub(Volume volume, RegionState state) {
+    private static ApiVolume.Stub stub(Volume volume, RegionState state) {
         KeyValue row = VolumeDetails.TABLE.stored(state.view(), keyOf(volume));
         NodeRow node = volume.kind() == Kind.HOST ? state.view().node(volume.where()) : null;
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("ID", volume.id()).put("Name", volume.name()).put("Namespace", volume.namespace());
-        json.put("Type", words(volume.kind()));
-        json.put("PluginID", pluginId(volume, state));
-        json.put("NodeID", nodeId(volume, state));
-        json.put("NodePool", nodePool(volume, state));
         boolean isPending = node != null && !VolumeDirectories.address(node).isEmpty() && !isPublished(volume, node);
-        json.put("State", !volume.ready() ? "unavailable" : isPending ? "pending" : "ready");
-        json.put("Schedulable", volume.ready());
-        Volume.Mode mode =
-                volume.modes().isEmpty() ? USUAL_MODE : volume.modes().get(0);
-        json.put("AccessMode", mode.access()).put("AttachmentMode", mode.attachment());
-        json.put("CapacityBytes", details(volume, state).capacityBytes());
-        json.put("CreateIndex", row == null ? 1 : row.createIndex());
-        json.put("ModifyIndex", row == null ? 1 : row.modifyIndex());
-        json.put("CreateTime", row == null ? 0 : nanos(state, row.createIndex()));
-        return json.put("ModifyTime", row == null ? 0 : nanos(state, row.modifyIndex()));
+        return new ApiVolume.Stub(
+                volume.id(),
+                volume.name(),
+                volume.namespace(),
+                words(volume.kind()),
+                pluginId(volume, state),
+                nodeId(volume, state),
+                nodePool(volume, state),
+                !volume.ready() ? "unavailable" : isPending ? "pending" : "ready",
+                /* schedulable= */ volume.ready(),
+                ApiVolume.Capability.of(
+                        volume.modes().isEmpty() ? USUAL_MODE : volume.modes().get(0)),
+                details(volume, state).capacityBytes(),
+                Indexes.of(row),
+                row == null ? 0 : state.rows().times().appliedNanos(row.createIndex()),
+                row == null ? 0 : state.rows().times().appliedNanos(row.modifyIndex()));
     }
 
-    private static long nanos(RegionState state, long index) {
-        return state.rows().times().appliedMs(index) * Times.NANOS_PER_MILLI;
-    }
+    private static ApiVolume whole(Volume volume, RegionState state) {
 
-    private static ObjectNode whole(Volume volume, RegionState state) {
-        ObjectNode json = stub(volume, state);
         VolumeDetails details = details(volume, state);
-        json.put("HostPath", details.hostPath());
-        json.set("Parameters", Description.objectOf(details.parameters()));
-        ArrayNode modes = json.putArray("RequestedCapabilities");
-        volume.modes()
-                .forEach(mode ->
-                        modes.addObject().put("AccessMode", mode.access()).put("AttachmentMode", mode.attachment()));
+
         AllocationWriter writer = new AllocationWriter(state.rows());
-        ArrayNode allocations = json.putArray("Allocations");
+        List<Object> allocations = new ArrayList<>();
         for (Volume.Claim claim : volume.claims()) {
             Allocation row = state.view().allocation(claim.allocation());
             if (row != null && !row.isTerminal()) {
                 allocations.add(writer.stub(row));
             }
         }
-        return json;
+        return new ApiVolume(
+                stub(volume, state),
+                details.hostPath(),
+                details.parameters().isEmpty() ? null : details.parameters(),
+                volume.modes().stream().map(ApiVolume.Capability::of).toList(),
+                allocations);
     }
 
     /** Makes a directory on the node that the request names, or on a suitable one. */
@@ -382,10 +373,9 @@ final class VolumeRoutes {
         return place.thenCompose(
                         found -> put(region, volume, new VolumeDetails(plugin, capacityBytes, parameters, found)))
                 .thenApply(done -> {
-                    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-                    answer.set("Volume", whole(volume, done.state()));
-                    answer.put("Warnings", VolumeDirectories.hasClient(call, node) ? "" : warning(volume, node));
-                    return new Written(done.index(), answer.put("Index", done.index()));
+                    String warning = VolumeDirectories.hasClient(call, node) ? "" : warning(volume, node);
+                    return new Written(
+                            done.index(), new ApiVolume.Registered(whole(volume, done.state()), warning, done.index()));
                 });
     }
 
@@ -433,8 +423,7 @@ final class VolumeRoutes {
                             ? CompletableFuture.completedFuture(done)
                             : removeDirectory(call, node, volume, details(volume, state))
                                     .thenApply(unused -> done))
-                    .thenApply(done -> new Written(
-                            done.index(), JsonNodeFactory.instance.objectNode().put("Index", done.index())));
+                    .thenApply(done -> new Written(done.index(), new ApiVolume.Deleted(done.index())));
         };
     }
 

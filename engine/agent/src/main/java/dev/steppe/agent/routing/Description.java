@@ -3,15 +3,12 @@ package dev.steppe.agent.routing;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A namespace, node pool or volume as a request describes it. Members may be absent or {@code null}; a member of the
@@ -20,13 +17,6 @@ import org.jspecify.annotations.Nullable;
 public record Description(JsonNode json) {
     private static final int NAME_MAX_CHARS = 128;
     private static final int TEXT_MAX_CHARS = 256;
-
-    /** Texts by name as the API shows them: null if there are none. */
-    public static @Nullable ObjectNode objectOf(SortedMap<String, String> texts) {
-        ObjectNode object = JsonNodeFactory.instance.objectNode();
-        texts.forEach(object::put);
-        return texts.isEmpty() ? null : object;
-    }
 
     public static RequestRefused refusal(String sentence) {
         return new RequestRefused(BAD_REQUEST, sentence);

@@ -1,4 +1,4 @@
-package dev.steppe.agent.routes;
+package dev.steppe.agent.object;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** From two readings of counters to the figures of the API. */
-final class UsageWriterTest {
+final class StatsTest {
     private static final long SECOND_NS = 1_000_000_000;
     private static final int CORE_MHZ = 2_000;
 
@@ -23,7 +23,7 @@ final class UsageWriterTest {
                 new TaskStats(1, SECOND_NS, 1), new TaskStats(900, 4 * SECOND_NS, 100), 2 * SECOND_NS, 7);
         Measurement<TaskStats> plain =
                 new Measurement<>(new TaskStats(1, 0), new TaskStats(50, SECOND_NS), 4 * SECOND_NS, 8);
-        JsonNode usage = UsageWriter.allocation(Map.of("busy", busy, "plain", plain), CORE_MHZ);
+        JsonNode usage = ApiJson.tree(AllocationStats.of(Map.of("busy", busy, "plain", plain), CORE_MHZ));
         assertEquals(150, usage.at("/Tasks/busy/ResourceUsage/CpuStats/Percent").asDouble());
         assertEquals(100, usage.at("/Tasks/busy/ResourceUsage/MemoryStats/RSS").asLong());
         assertEquals(175, usage.at("/ResourceUsage/CpuStats/Percent").asDouble());
@@ -34,13 +34,13 @@ final class UsageWriterTest {
 
     @Test
     void aMachineUsesWhatItsProcessorsWorkedBetweenTheReadings() {
-        JsonNode usage = UsageWriter.machine(
+        JsonNode usage = ApiJson.tree(NodeStats.of(
                 new Measurement<>(
                         counters(new MachineCounters.Processor(3, 100, 100, 100, 300)),
                         counters(new MachineCounters.Processor(3, 150, 125, 125, 400)),
                         SECOND_NS,
                         7),
-                CORE_MHZ);
+                CORE_MHZ));
         assertEquals(75, usage.at("/CPU/0/TotalPercent").asDouble());
         assertEquals(1_500, usage.path("CPUTicksConsumed").asDouble());
         assertEquals(400, usage.at("/Memory/Used").asLong());

@@ -1,0 +1,100 @@
+package dev.steppe.agent.object;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.steppe.raft.api.RaftStatus;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An agent's view of itself.
+ *
+ * @param member null unless the agent is a server of the region
+ */
+@Schema("Self")
+public record AgentSelf(
+        @JsonProperty("config") Config config,
+        @JsonProperty("member") @Nullable Member member,
+        @JsonProperty("stats") Stats stats) {
+    /** The part of the configuration that tools read. */
+    public record Config(
+            String region,
+            String datacenter,
+            String nodeName,
+            Version version,
+            @JsonProperty("ACL") Feature acl,
+            @JsonProperty("UI") Ui ui,
+            Server server,
+            Feature client) {}
+
+    /** The version of Nomad's API that the agent serves. */
+    public record Version(String version) {}
+
+    /** A part of the agent that can be switched off. */
+    public record Feature(boolean enabled) {}
+
+    /** The web interface. */
+    public record Ui(
+            boolean enabled, @JsonProperty("ShowCLIHints") boolean showsHints) {
+        public static final Ui NONE = new Ui(false, false);
+    }
+
+    /** The server of the agent. */
+    public record Server(boolean enabled, int numSchedulers) {}
+
+    /** Counters and states; as in Nomad, all values are strings. */
+    public record Stats(
+            @JsonProperty("nomad") ServerStats server,
+            @JsonProperty("client") @Omitted @Nullable ClientStats client,
+            @JsonProperty("raft") RaftStats raft) {}
+
+    /** The role of the server. */
+    public record ServerStats(
+            @JsonProperty("server") String server,
+            @JsonProperty("leader") String leader,
+            @JsonProperty("known_regions") String regionCount) {}
+
+    /** The node of the agent. */
+    public record ClientStats(@JsonProperty("node_id") String nodeId) {}
+
+    /** The log of the server; {@code writeFault} is the reason why it accepts no writes. */
+    public record RaftStats(
+            @JsonProperty("state") String state,
+            @JsonProperty("term") String term,
+            @JsonProperty("last_log_index") String lastIndex,
+            @JsonProperty("commit_index") String commitIndex,
+            @JsonProperty("applied_index") String appliedIndex,
+            @JsonProperty("write_fault") @Omitted @Nullable String writeFault) {
+        public static RaftStats of(RaftStatus status, String writeFault) {
+            return new RaftStats(
+                    status.role().name(),
+                    Long.toString(status.term()),
+                    Long.toString(status.indexes().lastIndex()),
+                    Long.toString(status.indexes().commitIndex()),
+                    Long.toString(status.indexes().appliedIndex()),
+                    writeFault.isEmpty() ? null : writeFault);
+        }
+    }
+
+    /** The planners of the server. */
+    @Schema("Planners")
+    public record Planners(
+            @JsonProperty("server_id") String serverId,
+            @JsonProperty("schedulers") List<Planner> planners) {}
+
+    /** A planner; it has a workload status only while it is paused. */
+    public record Planner(
+            @JsonProperty("id") String id,
+            @JsonProperty("enabled_schedulers") List<String> jobTypes,
+            @JsonProperty("started") String started,
+            @JsonProperty("status") String status,
+
+            @JsonProperty("workload_status") @Omitted @Nullable
+            String workloadStatus) {}
+
+    /** The number of planners, and the types of jobs that they plan. */
+    @Schema("PlannerSettings")
+    public record PlannerSettings(
+            @JsonProperty("server_id") String serverId,
+            @JsonProperty("num_schedulers") int plannerCount,
+            @JsonProperty("enabled_schedulers") List<String> jobTypes) {}
+}

@@ -1,0 +1,104 @@
+package dev.steppe.agent.object;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.steppe.jobspec.PublicIds;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.placement.QueueStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The jobs that wait for capacity, and the sums of their needs. */
+@Schema("Queue")
+public record ApiQueue(long index, List<WaitingJob> jobs, List<Demand> demand) {
+    /** The place of a job among the waiting jobs of its node pool, from 1. */
+    public record Place(String nodePool, int place, int queueLength) {
+        public static Place of(QueueStatus.Place place) {
+            return new Place(place.nodePool(), place.number(), place.jobCount());
+        }
+
+        /** Such as {@code number 3 of 40 in the queue of node pool default}. */
+        public String text() {
+            return new QueueStatus.Place(nodePool, place, queueLength).toString();
+        }
+    }
+
+    /** A job that waits; its times are null if they are unknown. */
+    @Schema("WaitingJob")
+    public record WaitingJob(
+            String namespace,
+            String jobId,
+            int priority,
+            @JsonUnwrapped Place position,
+            @Nullable String since,
+            int allocations,
+            List<String> waitsFor,
+            List<String> reservedNodes,
+            @Nullable String expectedStart) {
+        public static WaitingJob of(QueueStatus.WaitingJob job, PublicIds ids) {
+            return new WaitingJob(
+                    job.job().namespace(),
+                    job.job().id(),
+                    job.priority(),
+                    Place.of(job.place()),
+                    time(job.sinceMs()),
+                    job.allocationCount(),
+                    job.waitsFor(),
+                    job.reserved().nodeIds().stream().map(ids::nodeText).toList(),
+                    time(job.reserved().startMs()));
+        }
+
+        private static @Nullable String time(long unixMs) {
+            return unixMs == 0 ? null : Instant.ofEpochMilli(unixMs).toString();
+        }
+    }
+
+    /** The waiting allocations of one shape in a node pool. */
+    public record Demand(
+            String nodePool,
+            @JsonProperty("CPU") int cpuMhz,
+            int cores,
+            int memoryMb,
+            int diskMb,
+            Map<String, Double> devices,
+            long allocations,
+            int jobs) {
+        public static Demand of(QueueStatus.Demand demand) {
+            QueueStatus.Shape shape = demand.shape();
+            Resources resources = shape.resources();
+            Map<String, Double> devices = new LinkedHashMap<>();
+            shape.deviceThousandths().forEach((name, thousandths) -> devices.put(name, thousandths / 1_000.0));
+            return new Demand(
+                    demand.nodePool(),
+                    resources.cpuMhz(),
+                    shape.coreCount(),
+                    resources.memoryMb(),
+                    resources.diskMb(),
+                    devices,
+                    demand.allocationCount(),
+                    demand.jobCount());
+        }
+    }
+
+    /** When a waiting job reserves nodes. */
+    @Schema("Reservation")
+    public record Reservation(
+            @JsonPropertyDescription("a duration, or never") String after, boolean byPriority) {
+        public static final String NEVER = "never";
+
+        static Reservation of(ReservationConfig config) {
+            // PT1H30M becomes 1h30m.
+            String after = config.afterMs() == ReservationConfig.NEVER
+                    ? NEVER
+                    : Duration.ofMillis(config.afterMs()).toString().substring("PT".length());
+            return new Reservation(after.toLowerCase(Locale.ROOT), config.byPriority());
+        }
+    }
+}

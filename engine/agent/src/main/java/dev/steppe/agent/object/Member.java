@@ -1,0 +1,28 @@
+package dev.steppe.agent.object;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A server of any region. */
+@Schema("Member")
+public record Member(String name, String addr, int port, Tags tags, String status) {
+    /** Only a server itself knows its datacenter and its build. */
+    public record Tags(
+            @JsonProperty("role") String role,
+            @JsonProperty("region") String region,
+            @JsonProperty("port") String port,
+            @JsonProperty("rpc_addr") String rpcAddress,
+            @JsonProperty("id") String id,
+            @JsonProperty("raft_vsn") String raftVersion,
+            @JsonProperty("dc") @Omitted @Nullable String datacenter,
+            @JsonProperty("build") @Omitted @Nullable String build) {}
+
+    /** The servers that an agent knows, after its own name and place. */
+    @Schema("Members")
+    public record All(
+            String serverName,
+            String serverRegion,
+            @JsonProperty("ServerDC") String serverDc,
+            List<Member> members) {}
+}

@@ -1,0 +1,48 @@
+package dev.steppe.agent.object;
+
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.state.StateView;
+import java.util.Locale;
+
+/** How a region schedules. */
+public record SchedulerConfiguration(
+        String schedulerAlgorithm,
+        PreemptionConfig preemptionConfig,
+        boolean memoryOversubscriptionEnabled,
+        boolean rejectJobRegistration,
+        boolean pauseEvalBroker,
+        ApiQueue.Reservation reservation,
+        long createIndex,
+        long modifyIndex) {
+    /** The types of jobs that may preempt others. */
+    public record PreemptionConfig(
+            boolean systemSchedulerEnabled,
+            boolean sysBatchSchedulerEnabled,
+            boolean batchSchedulerEnabled,
+            boolean serviceSchedulerEnabled) {}
+
+    /** The response to a read. */
+    @Schema("SchedulerConfigurationAnswer")
+    public record Response(SchedulerConfiguration schedulerConfig, long index) {}
+
+    /** The response to a write; not updated if {@code cas} did not match. */
+    @Schema("SchedulerConfigurationWritten")
+    public record Changed(boolean updated, long index) {}
+
+    public static SchedulerConfiguration of(StateView view, long modifyIndex) {
+        SchedulerConfig config = view.config();
+        var preemption = config.preemption();
+        return new SchedulerConfiguration(
+                config.algorithm().name().toLowerCase(Locale.ROOT),
+                new PreemptionConfig(
+                        preemption.system(), preemption.sysbatch(), preemption.batch(), preemption.service()),
+                config.memoryOversubscription(),
+                config.rejectsJobs(),
+                config.pausesPlanning(),
+                ApiQueue.Reservation.of(QueueSettings.of(view).region()),
+                Indexes.of(Tables.SCHEDULER_CONFIGURED.stored(view, "")).createIndex(),
+                modifyIndex);
+    }
+}
