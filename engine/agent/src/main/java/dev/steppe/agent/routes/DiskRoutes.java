@@ -45,20 +45,21 @@ final class DiskRoutes {
     private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
 
     List<Route> routes() {
-        Route node = Route.write("PUT", "/v1/client/gc", "deletes a node's ended allocations", "", DiskRoutes::node)
+        Route node = Route.write(
+                        "PUT", "/v1/client/gc", "deletes a node's ended allocations", void.class, DiskRoutes::node)
                 .with("node_id");
         Route allocation = Route.write(
                 "PUT",
                 ApiPaths.ALLOCATION + "{id}/gc",
                 "deletes the files of an ended allocation",
-                "",
+                void.class,
                 DiskRoutes::allocation);
         Route snapshot = new Route(
                 "GET",
                 ApiPaths.snapshotPath("{id}"),
                 "sends the data of an ended allocation as a tar",
                 List.of(),
-                "",
+                void.class,
                 new Route.Streaming(this::snapshot));
         // The libraries of Nomad collect by GET.
         return List.of(node, byGet(node), allocation, byGet(allocation), snapshot);

@@ -6,6 +6,7 @@ import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.FileEntry;
+import dev.steppe.agent.object.LogFrame;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
@@ -49,21 +50,21 @@ final class FileRoutes {
                         "/v1/client/fs/cat/{id}",
                         "reads a file of an allocation",
                         List.of("path"),
-                        "",
+                        void.class,
                         new Route.Streaming(this::cat)),
                 new Route(
                         "GET",
                         "/v1/client/fs/readat/{id}",
                         "reads a part of a file of an allocation",
                         List.of("path", "offset", "limit"),
-                        "",
+                        void.class,
                         new Route.Streaming(this::cat)),
                 new Route(
                         "GET",
                         "/v1/client/fs/stream/{id}",
                         "follows a file of an allocation",
                         List.of("path", "offset", "origin", "follow"),
-                        "LogFrame",
+                        LogFrame.class,
                         new Route.Streaming(this::follow)));
     }
 

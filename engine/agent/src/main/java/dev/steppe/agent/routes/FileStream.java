@@ -2,11 +2,11 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.LogFrame;
 import dev.steppe.client.TaskLog;
 import java.io.IOException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -170,10 +170,7 @@ final class FileStream implements Runnable {
     }
 
     private static Content frame(Piece piece) {
-        ObjectNode frame = JsonNodeFactory.instance.objectNode();
-        frame.put("Data", piece.bytes);
-        frame.put("File", piece.path);
-        frame.put("Offset", piece.fileEndOffset);
-        return Content.of(frame.toString());
+        return Content.of(ApiJson.tree(LogFrame.of(piece.bytes, piece.path, piece.fileEndOffset))
+                .toString());
     }
 }

@@ -2,12 +2,10 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.OK;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
+import dev.steppe.agent.object.Metrics;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
@@ -39,7 +37,7 @@ final class MetricsRoute {
                 "/v1/metrics",
                 "shows numbers about a region; as text with format=prometheus",
                 List.of("format"),
-                "Metrics",
+                Metrics.class,
                 new Route.Whole(this::answer));
     }
 
@@ -65,17 +63,12 @@ final class MetricsRoute {
                 : Answers.json(OK, json(gauges), call.query(), Map.of());
     }
 
-    private ObjectNode json(List<Gauge> gauges) {
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
+    private Metrics json(List<Gauge> gauges) {
+
         Instant now = Instant.ofEpochMilli(wallClock.getAsLong()).truncatedTo(ChronoUnit.SECONDS);
-        node.put("Timestamp", now.toString());
-        ArrayNode list = node.putArray("Gauges");
-        for (Gauge gauge : gauges) {
-            ObjectNode one = list.addObject().put("Name", gauge.name()).put("Value", gauge.value());
-            ObjectNode labels = one.putObject("Labels");
-            gauge.labels().forEach(labels::put);
-        }
-        List.of("Points", "Counters", "Samples").forEach(node::putArray);
-        return node;
+        List<Metrics.Gauge> shown = gauges.stream()
+                .map(gauge -> new Metrics.Gauge(gauge.name(), gauge.value(), gauge.labels()))
+                .toList();
+        return new Metrics(now.toString(), shown, List.of(), List.of(), List.of());
     }
 }

@@ -5,12 +5,13 @@ import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.log.AgentLog;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.LogFrame;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.state.NodeClient;
@@ -44,7 +45,7 @@ final class MonitorRoute {
                 ApiPaths.MONITOR,
                 "follows the log of an agent",
                 List.of("log_level", "log_json", "log_include_location", "plain", "node_id", "server_id"),
-                "LogFrame",
+                LogFrame.class,
                 new Route.Streaming(this::begin));
     }
 
@@ -128,9 +129,7 @@ final class MonitorRoute {
     static Content frame(String lines, boolean isPlain) {
         return isPlain
                 ? Content.of(lines)
-                : Content.of(JsonNodeFactory.instance
-                        .objectNode()
-                        .put("Data", lines.getBytes(StandardCharsets.UTF_8))
+                : Content.of(ApiJson.tree(LogFrame.of(lines.getBytes(StandardCharsets.UTF_8), null, null))
                         .toString());
     }
 }

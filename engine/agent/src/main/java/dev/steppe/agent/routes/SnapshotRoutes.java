@@ -65,14 +65,14 @@ final class SnapshotRoutes {
                         ApiPaths.REGION_SNAPSHOT,
                         "saves the state of the region, as a tar archive in gzip",
                         List.of(),
-                        "",
+                        void.class,
                         new Route.Streaming((call, exchange) -> start(saves, exchange, () -> save(call, exchange)))),
                 new Route(
                         "PUT",
                         ApiPaths.REGION_SNAPSHOT,
                         "replaces the state of the region by the saved one in the body",
                         List.of(),
-                        "",
+                        void.class,
                         new Route.Streaming(
                                 (call, exchange) -> start(restores, exchange, () -> restore(call, exchange)))));
     }

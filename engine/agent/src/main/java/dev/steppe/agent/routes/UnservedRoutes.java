@@ -61,7 +61,7 @@ final class UnservedRoutes {
                     request.substring(space + 1),
                     feature,
                     List.of(),
-                    "",
+                    void.class,
                     new Route.Unserved()));
         }
     }

@@ -1,0 +1,12 @@
+package dev.steppe.agent.object;
+
+import java.util.List;
+import java.util.Map;
+
+/** Numbers about a region. Steppe has only gauges; the other lists are empty. */
+@Schema("Metrics")
+public record Metrics(
+        String timestamp, List<Gauge> gauges, List<Object> points, List<Object> counters, List<Object> samples) {
+    /** The current value of a metric. */
+    public record Gauge(String name, double value, Map<String, String> labels) {}
+}
