@@ -37,11 +37,6 @@ public final class ApplierCounters {
         return placedCount;
     }
 
-    /** Plans of which applying the entry refused rows that had been verified here. */
-    long refusedAtApplyCount() {
-        return refusedAtApplyCount;
-    }
-
     @Override
     public String toString() {
         return planCount + " plans, " + refusedPlanCount + " refused, " + refusedRowCount + " rows refused, "

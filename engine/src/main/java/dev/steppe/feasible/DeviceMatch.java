@@ -30,11 +30,7 @@ public final class DeviceMatch {
         }
     }
 
-    /** Parses it with the newest syntax. */
-    static DeviceMatch of(DeviceAsk ask) {
-        return of(ask, ConditionParser.NEWEST);
-    }
-
+    /** Parses the request with the syntax of {@code conditionParser}. */
     public static DeviceMatch of(DeviceAsk ask, ConditionParser conditionParser) {
         return new DeviceMatch(ask, conditionParser);
     }
@@ -78,13 +74,6 @@ public final class DeviceMatch {
             }
         }
         return sum;
-    }
-
-    /** Sum of the absolute weights of all affinities; 0 = no preference. */
-    int totalWeight() {
-        return ask.affinities().stream()
-                .mapToInt(affinity -> Math.abs(affinity.weight()))
-                .sum();
     }
 
     /** Whether the result depends on individual instances, not only on models and their numbers. */

@@ -30,11 +30,7 @@ public final class NodeCondition {
         predicate = right.isLiteral() ? ValuePredicate.of(operator, right.text(), reading) : null;
     }
 
-    /** Parses it with the newest syntax. */
-    static NodeCondition of(Constraint written) {
-        return of(written, ConditionParser.NEWEST);
-    }
-
+    /** Parses the constraint with the syntax of {@code reading}. */
     public static NodeCondition of(Constraint written, ConditionParser reading) {
         return new NodeCondition(written, reading);
     }
@@ -44,7 +40,9 @@ public final class NodeCondition {
         return written;
     }
 
-    /** Whether the result may differ between nodes of one class ({@code engine/docs/operate/nodes.md#computed-class}). */
+    /**
+     * Whether the result may differ between nodes of one class ({@code engine/docs/operate/nodes.md#computed-class}).
+     */
     boolean isUnique() {
         return left.isUnique() || right.isUnique();
     }

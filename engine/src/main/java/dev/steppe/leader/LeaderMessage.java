@@ -138,11 +138,6 @@ public sealed interface LeaderMessage {
             this(ask, isRemote, 0, answered);
         }
 
-        /** Whether a client sent the request, not a server of the region. */
-        public boolean isRemote() {
-            return principal.kind() != Principal.Kind.SERVER;
-        }
-
         /** See {@link Principal#clientId()}. */
         public long clientId() {
             return principal.clientId();

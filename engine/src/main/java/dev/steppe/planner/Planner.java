@@ -186,12 +186,7 @@ public final class Planner {
         return new Attempt(evaluation, proposalOn(view)).explanation();
     }
 
-    /** The same as if {@code submitted} were the current version of the job. */
-    public Explanation explain(Evaluation evaluation, StateView view, JobVersion submitted) {
-        return explain(evaluation, view, submitted, Claims.NONE, QueuePosition.LAST);
-    }
-
-    /** The same for a job at {@code position} of the queue. */
+    /** The same as if {@code submitted} were the current version of the job, at {@code position} of the queue. */
     public Explanation explain(
             Evaluation evaluation, StateView view, JobVersion submitted, Claims claims, QueuePosition position) {
         Attempt attempt = new Attempt(evaluation, proposalOn(view));

@@ -41,16 +41,6 @@ public record ReconcileResult(
         desiredUpdates = Collections.unmodifiableSortedMap(new TreeMap<>(desiredUpdates));
     }
 
-    /** Whether no change is needed. */
-    public boolean isNothing() {
-        return placements.isEmpty()
-                && stops.isEmpty()
-                && updates.isEmpty()
-                && marks.isEmpty()
-                && followUps.isEmpty()
-                && deployment.isNone();
-    }
-
     /**
      * An allocation to place.
      *

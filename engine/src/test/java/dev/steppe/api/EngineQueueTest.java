@@ -56,6 +56,7 @@ final class EngineQueueTest {
                         "number 2 of 2 in the queue of node pool default, waiting for its turn"),
                 queue.jobs().stream().map(QueueStatus.WaitingJob::summary).toList());
         assertEquals(List.of("n"), queue.jobs().get(0).reserved().nodeIds());
+        assertEquals(queue.jobs().get(1), queue.of(job("small", 1).key()).orElseThrow());
         DryRun later = await(engine.explain(job("later", 1).withPriority(60)));
         assertEquals(new QueueStatus.Place("default", 2, 3), later.queuePlace());
         assertEquals(List.of(), later.remedies(), "it asks for nothing that the node lacks");

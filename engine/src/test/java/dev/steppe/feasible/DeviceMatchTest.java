@@ -152,8 +152,6 @@ final class DeviceMatchTest {
                         new Affinity(constraint("${device.attr.memory}", ">", "8 GiB"), -20),
                         new Affinity(constraint("${device.vendor}", "=", "amd"), 50)));
         assertEquals(40, DeviceMatch.of(ask, ConditionParser.NEWEST).matchedWeight(T4));
-        assertEquals(130, DeviceMatch.of(ask, ConditionParser.NEWEST).totalWeight());
-        assertEquals(0, DeviceMatch.of(ask("gpu", 1), ConditionParser.NEWEST).totalWeight());
     }
 
     private static boolean areMet(DeviceGroup there, DeviceAsk ask, DeviceGroup too) {

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -68,7 +69,11 @@ final class ReconcilerPropertyTest {
             world.apply(world.reconcile(), wanted -> true);
         }
         ReconcileResult last = world.reconcile();
-        assertTrue(last.isNothing(), last::toString);
+        assertTrue(
+                Stream.of(last.placements(), last.stops(), last.updates(), last.marks(), last.followUps())
+                        .allMatch(List::isEmpty),
+                last::toString);
+        assertTrue(last.deployment().isNone(), last::toString);
         for (TaskGroup group : world.current().spec().groups()) {
             assertEquals(group.count(), world.workingCount(group.name()));
         }

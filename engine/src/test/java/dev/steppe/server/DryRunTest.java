@@ -105,6 +105,7 @@ final class DryRunTest {
                         .startsWith("web: with " + remedy.less().cpuMhz() + " MHz of CPU less it would fit on node "),
                 remedy.toString());
         assertEquals(List.of("cpu"), run.groups().get(0).nodes().get(0).reasons());
+        assertFalse(run.groups().get(0).nodes().get(0).fits());
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 public final class FleetGenerator {
     /** Number of computed node classes in a large fleet. */
-    static final int CLASS_COUNT = 20;
+    public static final int CLASS_COUNT = 20;
 
     /** Number of values of {@link #PLATFORM}. */
     public static final int PLATFORM_COUNT = 4;
@@ -43,7 +43,7 @@ public final class FleetGenerator {
     private int madeCount;
 
     /** Nodes depend on {@code seed} alone. */
-    FleetGenerator(long seed) {
+    public FleetGenerator(long seed) {
         this(seed, CAPACITIES);
     }
 

@@ -53,13 +53,8 @@ public final class ByteMailbox {
 
     /**
      * A mailbox of {@code capacityBytes}, rounded up to a power of two, for messages of up to an eighth of it. At least
-     * 4096 bytes.
+     * 4096 bytes. Every offer sends {@code signal}.
      */
-    ByteMailbox(int capacityBytes) {
-        this(capacityBytes, null);
-    }
-
-    /** As {@link #ByteMailbox(int)}, with a signal that every offer sends. */
     public ByteMailbox(int capacityBytes, @Nullable WakeupSignal signal) {
         this(START_BYTES, capacityBytes, signal);
     }

@@ -49,7 +49,7 @@ public final class ByteMailboxStress {
     @Outcome(expect = FORBIDDEN, desc = "Lost, torn or out of order.")
     @State
     public static class OfferAgainstDrain {
-        private final ByteMailbox box = new ByteMailbox(4096);
+        private final ByteMailbox box = new ByteMailbox(4096, null);
         private final StringBuilder seen = new StringBuilder();
 
         @Actor
@@ -80,7 +80,7 @@ public final class ByteMailboxStress {
     @Outcome(expect = FORBIDDEN, desc = "Lost, torn or out of order.")
     @State
     public static class TwoSenders {
-        private final ByteMailbox box = new ByteMailbox(4096);
+        private final ByteMailbox box = new ByteMailbox(4096, null);
 
         @Actor
         public void first() {
@@ -161,7 +161,7 @@ public final class ByteMailboxStress {
     @Outcome(expect = FORBIDDEN, desc = "An index came before its bytes.")
     @State
     public static class CarriedIndex {
-        private final ByteMailbox box = new ByteMailbox(4096);
+        private final ByteMailbox box = new ByteMailbox(4096, null);
         private final UnsafeBuffer log = new UnsafeBuffer(ByteBuffer.allocateDirect(64));
         private final UnsafeBuffer mail = new UnsafeBuffer(new byte[Long.BYTES]);
         private long readableIndex;

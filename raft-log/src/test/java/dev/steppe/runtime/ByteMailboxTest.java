@@ -19,7 +19,7 @@ class ByteMailboxTest {
 
     @Test
     void refusesAMessageWhenFull() {
-        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES);
+        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES, null);
         UnsafeBuffer message = new UnsafeBuffer(new byte[mailbox.messageMaxBytes()]);
         int takenCount = 0;
         while (mailbox.offer(1, message, 0, message.capacity())) {
@@ -33,7 +33,7 @@ class ByteMailboxTest {
 
     @Test
     void neverHidesAMessageBehindThePaddingAtTheWrap() {
-        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES);
+        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES, null);
         UnsafeBuffer message = new UnsafeBuffer(new byte[512]);
         // 492 bytes and the header make records of 504: eight fit, and the ninth meets 64 bytes of padding.
         for (int i = 0; i < 1_000; i++) {
@@ -49,7 +49,7 @@ class ByteMailboxTest {
 
     @Test
     void carriesTypeAndBytesUnchanged() {
-        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES);
+        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES, null);
         byte[] bytes = {9, 8, 7, 6, 5};
         assertTrue(mailbox.offer(42, new UnsafeBuffer(bytes), 1, 3));
         List<String> seen = new ArrayList<>();
@@ -62,7 +62,7 @@ class ByteMailboxTest {
 
     @Test
     void keepsTheOrderOfEachOfSeveralSenders() throws Exception {
-        exchange(new ByteMailbox(CAPACITY_BYTES), 2, 30_000);
+        exchange(new ByteMailbox(CAPACITY_BYTES, null), 2, 30_000);
     }
 
     /** Every mailbox grows once, while all threads send. */
@@ -151,7 +151,7 @@ class ByteMailboxTest {
 
     @Test
     void keepsLongMessagesInTheirPlaceAmongTheOthers() {
-        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES);
+        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES, null);
         UnsafeBuffer message = new UnsafeBuffer(new byte[100_000]);
         List<String> expected = new ArrayList<>();
         for (int i = 1; i <= 20; i++) {
@@ -176,7 +176,7 @@ class ByteMailboxTest {
 
     @Test
     void keepsALongMessageThatItsReaderCannotTakeYet() {
-        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES);
+        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES, null);
         UnsafeBuffer message = new UnsafeBuffer(new byte[5_000]);
         assertTrue(mailbox.offer(3, message, 0, 5_000));
         assertEquals(0, mailbox.drainWhile((type, buffer, offset, length) -> Action.ABORT, 10));
@@ -187,7 +187,7 @@ class ByteMailboxTest {
 
     @Test
     void boundsTheBytesAndTheNumberOfLongMessages() {
-        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES);
+        ByteMailbox mailbox = new ByteMailbox(CAPACITY_BYTES, null);
         UnsafeBuffer message = new UnsafeBuffer(new byte[ByteMailbox.LONG_MAX_BYTES / 2]);
         assertTrue(mailbox.offer(1, message, 0, message.capacity()));
         assertTrue(mailbox.offer(1, message, 0, message.capacity()));

@@ -1,11 +1,11 @@
 package dev.steppe.benchmarks.state;
 
 import dev.steppe.benchmarks.fixture.Fleets;
+import dev.steppe.benchmarks.fixture.LoadedFleet;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.state.StateTx;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
-import dev.steppe.workload.LoadedFleet;
 import java.util.List;
 import java.util.Objects;
 import org.openjdk.jmh.annotations.Level;

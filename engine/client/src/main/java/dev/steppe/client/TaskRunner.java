@@ -56,18 +56,23 @@ final class TaskRunner {
     private @Nullable RunningTask running;
     private EventLoop.@Nullable Timer timer;
     private boolean wasPaused;
-    private boolean isStopping;
-    /** Whether the task is stopped because it has failed. */
-    private boolean isFailing;
-
-    private boolean isRestarting;
-    /** Whether the restart that has begun counts as one after a failure. */
-    private boolean isUnhealthy;
-
+    private Intent intent = Intent.RUN;
     /** Whether the task stops in order to wait for its phase again. */
     private boolean isRewinding;
     /** Whether it has not run since it was rewound. */
     private boolean isRewound;
+
+    /** Whether the current run is to end, and what follows then. */
+    private enum Intent {
+        RUN,
+        /** The next run begins at once. */
+        RESTART,
+        /** The restart policy decides, as after a failure. */
+        RESTART_UNHEALTHY,
+        STOP,
+        /** Stops for good, as a task that has failed. */
+        FAIL
+    }
 
     /** What the runner does now. */
     private enum Step {
@@ -151,12 +156,16 @@ final class TaskRunner {
     }
 
     boolean isRunning() {
-        return step == Step.RUNNING && !isStopping && !isRestarting;
+        return step == Step.RUNNING && intent == Intent.RUN;
     }
 
     /** Whether the task is being stopped for good, or is dead. */
     boolean isEnding() {
-        return isStopping || step == Step.DEAD;
+        return isStopping() || step == Step.DEAD;
+    }
+
+    private boolean isStopping() {
+        return intent == Intent.STOP || intent == Intent.FAIL;
     }
 
     boolean isRewinding() {
@@ -229,8 +238,8 @@ final class TaskRunner {
     }
 
     private void prepared(@Nullable List<WrittenTemplate> files, @Nullable Exception fault) {
-        if (isStopping) {
-            die(isFailing);
+        if (isStopping()) {
+            die(intent == Intent.FAIL);
         } else if (files == null) {
             failed(fault instanceof ArtifactFault ? "Failed Artifact Download" : "Setup Failure", fault);
         } else {
@@ -304,8 +313,8 @@ final class TaskRunner {
 
     private void started(@Nullable RunningTask found, @Nullable Exception fault) {
         if (found == null) {
-            if (isStopping) {
-                die(isFailing);
+            if (isStopping()) {
+                die(intent == Intent.FAIL);
             } else {
                 failed("Driver Failure", fault);
             }
@@ -326,7 +335,7 @@ final class TaskRunner {
                 .whenComplete((exit, fault) -> parts.loop()
                         .execute(() ->
                                 ended(run, exit == null ? TaskExit.unseen("its driver failed: " + fault) : exit)));
-        if (isStopping || isRestarting) {
+        if (intent != Intent.RUN) {
             stopper.now(found);
         }
         changed.run();
@@ -338,7 +347,7 @@ final class TaskRunner {
      * driver is out of reach, the task may be running, so nothing else is started.
      */
     private void resume() {
-        if (handle.isEmpty() && isStopping && inheritedRun < runCount) {
+        if (handle.isEmpty() && isStopping() && inheritedRun < runCount) {
             die(false); // No driver knows the run.
             return;
         } else if (handle.isEmpty()) {
@@ -368,17 +377,17 @@ final class TaskRunner {
         running = null;
         stopper.ended();
         history.terminated(exit);
-        if (isStopping) {
+        if (isStopping()) {
             history.add("Killed", "Task successfully killed");
-            die(isFailing);
+            die(intent == Intent.FAIL);
         } else if (isRewinding) {
             rewound();
             changed.run();
-        } else if (isRestarting && !isUnhealthy) {
-            isRestarting = false;
+        } else if (intent == Intent.RESTART) {
+            intent = Intent.RUN;
             history.restarting(0);
             launch();
-        } else if (exit.isSuccess() && endsBySuccess && !isUnhealthy) {
+        } else if (exit.isSuccess() && endsBySuccess && intent != Intent.RESTART_UNHEALTHY) {
             die(false);
         } else if (isInterruption(exit)) {
             gate.interrupt();
@@ -391,13 +400,14 @@ final class TaskRunner {
 
     /** Whether the run ended with the machine, which is no failure of the task. */
     private boolean isInterruption(TaskExit exit) {
-        return runCount <= inheritedRun && !isUnhealthy && (gate.isRebooted() || exit.exitCode() == TaskExit.UNKNOWN);
+        return runCount <= inheritedRun
+                && intent != Intent.RESTART_UNHEALTHY
+                && (gate.isRebooted() || exit.exitCode() == TaskExit.UNKNOWN);
     }
 
     private void restart() {
-        isRestarting = false;
+        intent = Intent.RUN;
         isRewinding = false;
-        isUnhealthy = false;
         RestartPolicy.Decision decision = restarts.decide(settings.restart(), parts.steadyMs());
         if (decision.delayMs() < 0) {
             history.add("Not Restarting", decision.reason(), FAILS_TASK);
@@ -453,10 +463,14 @@ final class TaskRunner {
      * Stops the task for good: its signal first, and a kill after its time-out. A task that never ran is dead at once.
      */
     void stop() {
+        stop(Intent.STOP);
+    }
+
+    private void stop(Intent ending) {
         if (isEnding()) {
             return;
         }
-        isStopping = true;
+        intent = ending;
         runs.abandonStart();
         preparation.cancel();
         if (step == Step.WAITING && runCount > 0 && !wasPaused) {
@@ -481,7 +495,7 @@ final class TaskRunner {
 
     /** Stops the task if it runs, and lets it wait for {@link #start} again, also if it has ended. */
     void rewind(String message) {
-        if (isStopping || isRewinding || runCount == 0) {
+        if (isStopping() || isRewinding || runCount == 0) {
             return;
         }
         history.add("Restart Signaled", message);
@@ -490,8 +504,8 @@ final class TaskRunner {
             rewound();
         } else if (step != Step.WAITING) {
             isRewinding = true;
-            if (!isRestarting) {
-                isRestarting = true;
+            if (intent == Intent.RUN) {
+                intent = Intent.RESTART;
                 signalStopAfterDelay();
             }
         }
@@ -499,8 +513,7 @@ final class TaskRunner {
 
     private void rewound() {
         isRewinding = false;
-        isRestarting = false;
-        isUnhealthy = false;
+        intent = Intent.RUN;
         isRewound = true;
         wasPaused = true; // A later client begins a new run, too.
         step = Step.WAITING;
@@ -509,9 +522,13 @@ final class TaskRunner {
 
     /** Stops the task and starts it again, without counting that as a restart after a failure. */
     void restart(String message) {
-        if (step == Step.RUNNING && !isStopping && !isRestarting) {
+        restart(Intent.RESTART, message);
+    }
+
+    private void restart(Intent kind, String message) {
+        if (isRunning()) {
             history.add("Restart Signaled", message);
-            isRestarting = true;
+            intent = kind;
             signalStopAfterDelay();
         }
     }
@@ -520,18 +537,14 @@ final class TaskRunner {
      * Stops the task because its service does not work. What follows is up to its restart policy, as after a failure.
      */
     void restartUnhealthy(String message) {
-        if (isRunning()) {
-            isUnhealthy = true;
-            restart(message);
-        }
+        restart(Intent.RESTART_UNHEALTHY, message);
     }
 
     /** Stops the task for good, as one that has failed. */
     void fail(String message) {
         if (isRunning()) {
             history.add("Killing", message, FAILS_TASK);
-            isFailing = true;
-            stop();
+            stop(Intent.FAIL);
         }
     }
 
@@ -552,7 +565,7 @@ final class TaskRunner {
     /** Whether its files are there, and no start has begun to read them. */
     boolean hasFiles() {
         return (isPrepared || templates.missing().isPresent())
-                && !isStopping
+                && !isStopping()
                 && (step == Step.RUNNING || step == Step.PAUSED);
     }
 

@@ -112,12 +112,10 @@ public sealed interface HclType {
         return new Structure(types, optional);
     }
 
-    /** {@code value} as this type; the fault says why it cannot be. Null is of every type. */
-    default HclValue convert(HclValue value, Place place) throws HclFault {
-        return new Evaluator(Functions.withoutFiles()).converted(value, this, place);
-    }
-
-    /** The same within {@code budget}: a type with optional fields makes more than it is given. */
+    /**
+     * {@code value} as this type; the fault says why it cannot be. Null is of every type. The work counts against
+     * {@code budget}: a type with optional fields makes more than it is given.
+     */
     default HclValue convert(HclValue value, Place place, WorkBudget budget) throws HclFault {
         budget.spend(WorkBudget.VALUE_STEPS);
         if (value instanceof Null) {

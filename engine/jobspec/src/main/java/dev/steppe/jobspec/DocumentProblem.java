@@ -25,11 +25,6 @@ public record DocumentProblem(String field, int line, int column, String sentenc
                 field, place.line(), place.column(), subject + " " + breach + shown(place.line(), place.column()));
     }
 
-    /** The sentence for documents that nobody sees as they were read. */
-    String withoutPlace() {
-        return sentence.substring(0, sentence.length() - shown(line, column).length());
-    }
-
     private static String shown(int line, int column) {
         return " (line " + line + ", column " + column + ")";
     }

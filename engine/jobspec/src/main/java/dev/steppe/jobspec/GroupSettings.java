@@ -53,34 +53,6 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             services = List.copyOf(services);
             mounts = List.copyOf(mounts);
         }
-
-        /** A task with the default resolver. */
-        public Task(
-                Map<String, Object> config,
-                String user,
-                String killSignal,
-                long shutdownDelayMs,
-                Restart restart,
-                Logs logs,
-                List<Artifact> artifacts,
-                List<Template> templates,
-                List<Service> services,
-                List<Mount> mounts,
-                String payloadFile) {
-            this(
-                    config,
-                    user,
-                    killSignal,
-                    shutdownDelayMs,
-                    restart,
-                    logs,
-                    artifacts,
-                    templates,
-                    services,
-                    mounts,
-                    payloadFile,
-                    Dns.NONE);
-        }
     }
 
     /** The resolver of a group's tasks; an empty list leaves the default. */
@@ -107,11 +79,6 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      */
     public record Mount(
             String volume, String destination, boolean isReadOnly, String propagation, String selinuxLabel) {
-        /** A private mount without a label. */
-        public Mount(String volume, String destination, boolean isReadOnly) {
-            this(volume, destination, isReadOnly, "private", "");
-        }
-
         /** Whether later mounts below it show only on the side that made them. */
         public boolean isPrivate() {
             return propagation.equals("private");
@@ -132,12 +99,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      * @param maxBytes of the standard output, and as much of the standard error; 0 = nothing is written
      * @param maxFiles over how many files of the same size each output is spread
      */
-    public record Logs(long maxBytes, int maxFiles) {
-        /** In one file. */
-        public Logs(long maxBytes) {
-            this(maxBytes, 1);
-        }
-    }
+    public record Logs(long maxBytes, int maxFiles) {}
 
     /**
      * A file or archive that is downloaded before the task starts.
@@ -152,17 +114,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             String mode,
             SortedMap<String, String> options,
             SortedMap<String, String> headers,
-            boolean isInsecure) {
-        /** From a server whose certificate is checked. */
-        public Artifact(
-                String source,
-                String destination,
-                String mode,
-                SortedMap<String, String> options,
-                SortedMap<String, String> headers) {
-            this(source, destination, mode, options, headers, false);
-        }
-    }
+            boolean isInsecure) {}
 
     /**
      * A file that is written before the task starts.
@@ -188,33 +140,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             boolean isEnvironment,
             boolean isOnce,
             Change change,
-            Settling settling) {
-        /** A file that belongs to the owner of the task's directory. */
-        public Template(
-                String sourcePath,
-                String text,
-                String destination,
-                String permissions,
-                String leftDelimiter,
-                String rightDelimiter,
-                boolean isEnvironment,
-                boolean isOnce,
-                Change change) {
-            this(
-                    sourcePath,
-                    text,
-                    destination,
-                    permissions,
-                    -1,
-                    -1,
-                    leftDelimiter,
-                    rightDelimiter,
-                    isEnvironment,
-                    isOnce,
-                    change,
-                    Settling.NONE);
-        }
-    }
+            Settling settling) {}
 
     /**
      * The {@code wait} of a template.
@@ -283,36 +209,6 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
         /** Takes a copy. */
         public Check {
             command = List.copyOf(command);
-        }
-
-        /** A check at the node's address. */
-        public Check(
-                String name,
-                String kind,
-                String portLabel,
-                String task,
-                Request request,
-                List<String> command,
-                long intervalMs,
-                long timeoutMs,
-                int passesNeeded,
-                int failuresNeeded,
-                Effect effect,
-                CheckRestart restart) {
-            this(
-                    name,
-                    kind,
-                    portLabel,
-                    task,
-                    request,
-                    command,
-                    intervalMs,
-                    timeoutMs,
-                    passesNeeded,
-                    failuresNeeded,
-                    effect,
-                    restart,
-                    false);
         }
 
         /** The same check with {@code replacement} applied to each text that may have targets. */

@@ -15,11 +15,6 @@ public sealed interface JobReading {
         public Accepted {
             warnings = List.copyOf(warnings);
         }
-
-        /** A job that has all of its document. */
-        public Accepted(Job job) {
-            this(job, List.of());
-        }
     }
 
     /** The document was rejected, for at least one problem; problems are in document order. */

@@ -89,13 +89,14 @@ final class GroupSettingsReaderTest {
         GroupSettings.Task own = read.tasks().get("t");
         var change = new GroupSettings.Change("restart", "", List.of(""), 5_000, false, 5_000);
         assertEquals(
-                new GroupSettings.Template("", "", "x", "0644", "{{", "}}", false, false, change),
+                new GroupSettings.Template(
+                        "", "", "x", "0644", -1, -1, "{{", "}}", false, false, change, GroupSettings.Settling.NONE),
                 own.templates().get(0));
         assertEquals(
                 "any local/",
                 own.artifacts().get(0).mode() + " " + own.artifacts().get(0).destination());
         assertEquals(100 << 20, own.logs().maxBytes());
-        assertEquals(List.of(new GroupSettings.Mount("v", "/v", false)), own.mounts());
+        assertEquals(List.of(new GroupSettings.Mount("v", "/v", false, "private", "")), own.mounts());
         assertEquals(List.of(), problems);
     }
 }

@@ -34,12 +34,7 @@ public final class PageTree<P extends Page<P>> {
         return new PageTree<>(new Object[0][], 0, null);
     }
 
-    /** Number of pages, including dropped ones. */
-    int pageCount() {
-        return pageCount;
-    }
-
-    /** The page {@code pageIndex}, which must be below {@link #pageCount()} and not dropped. Two array reads. */
+    /** The page {@code pageIndex}, which must be below the number of pages and not dropped. Two array reads. */
     @SuppressWarnings("unchecked") // only with() writes directories, and it accepts only pages of type P
     public P page(int pageIndex) {
         return pageIndex == pageCount - 1
@@ -68,7 +63,7 @@ public final class PageTree<P extends Page<P>> {
                 : new PageTree<>(directoriesWith(pageIndex, null), pageCount, last);
     }
 
-    /** The same tree with {@code page} as page {@code pageIndex}, at most {@link #pageCount()}. */
+    /** The same tree with {@code page} as page {@code pageIndex}, at most the number of pages. */
     PageTree<P> with(int pageIndex, P page) {
         if (pageIndex < pageCount - 1) {
             return new PageTree<>(directoriesWith(pageIndex, page), pageCount, last);

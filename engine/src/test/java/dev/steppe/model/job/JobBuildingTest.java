@@ -52,4 +52,16 @@ final class JobBuildingTest {
                 group.preferences().spreads());
         assertEquals(List.of(), JobRules.check(Job.of("web", group)));
     }
+
+    @Test
+    void changesOneSettingOfARolloutStrategy() {
+        RolloutStrategy strategy = RolloutStrategy.of(1, OnFailure.FAIL_ALL);
+        assertEquals(RolloutStrategy.of(3, OnFailure.FAIL_ALL), strategy.withMaxParallel(3));
+        assertEquals(RolloutStrategy.of(1, OnFailure.FAIL_LOCAL), strategy.withOnFailure(OnFailure.FAIL_LOCAL));
+    }
+
+    @Test
+    void takesTheLargerAmountOfEachResource() {
+        assertEquals(new Resources(4, 5, 6), new Resources(1, 5, 3).max(new Resources(4, 2, 6)));
+    }
 }

@@ -139,11 +139,6 @@ public final class RaftChecker {
         return committedMembership;
     }
 
-    /** The data directory that last sent a frame for a member; 0 if none did. */
-    long directoryId(int memberId) {
-        return member(memberId).directoryId;
-    }
-
     /** A member has a new, empty disk. */
     public void wiped(int memberId) {
         member(memberId).wiped();

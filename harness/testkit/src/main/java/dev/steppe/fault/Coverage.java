@@ -28,13 +28,6 @@ public final class Coverage {
         return cell(mark)[0];
     }
 
-    /** Adds the counts of another run. */
-    public void add(Coverage other) {
-        for (CoverageMark mark : CoverageMark.values()) {
-            met(mark, other.count(mark));
-        }
-    }
-
     /** All marks by label, including those with count 0. */
     public SortedMap<String, Long> byLabel() {
         SortedMap<String, Long> byLabel = new TreeMap<>();

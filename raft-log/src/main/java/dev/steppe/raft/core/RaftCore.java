@@ -332,12 +332,6 @@ public final class RaftCore {
         return progress != null && progress.peerIncarnation().counts();
     }
 
-    /** Whether that learner can be promoted as far as this leader knows; only while leading. */
-    boolean isCaughtUp(int memberId) {
-        Progress progress = leaderState.follower(memberId);
-        return progress != null && progress.isCaughtUp();
-    }
-
     /**
      * Number of replies that acknowledged entries that this leader never sent; always 0 unless another member is
      * faulty.

@@ -23,11 +23,6 @@ public final class StateHashHistory {
         return (index & (STRIDE_COUNT - 1)) == 0;
     }
 
-    /** The first mark after {@code index}. */
-    static long markAfter(long index) {
-        return (index | (STRIDE_COUNT - 1)) + 1;
-    }
-
     /** Records the hash at a mark; marks must increase. */
     public void note(long index, long hash) {
         if (!isMark(index) || index <= newestIndex) {

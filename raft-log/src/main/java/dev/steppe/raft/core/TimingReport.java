@@ -25,14 +25,4 @@ public record TimingReport(
     public Verdict verdict() {
         return broadcast.p999Ns() > electionTimeoutNs / 10 ? Verdict.BROADCAST_SLOW : Verdict.OK;
     }
-
-    /** Election time-out divided by broadcast p99.9; 0 if nothing was measured. */
-    public double electionPerBroadcast() {
-        return broadcast.p999Ns() == 0 ? 0 : (double) electionTimeoutNs / broadcast.p999Ns();
-    }
-
-    /** Time between losses divided by the election time-out. */
-    public double lossesPerElection() {
-        return (double) meanTimeBetweenLossesNs / electionTimeoutNs;
-    }
 }

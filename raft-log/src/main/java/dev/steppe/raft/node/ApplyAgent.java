@@ -53,12 +53,7 @@ final class ApplyAgent<R> implements WakeableAgent {
      * What the agent starts from: the restored replica, the log bytes after which it captures an image (0 = only on
      * request), and the path of the directory for messages to people, empty if there is none.
      */
-    record State<R>(Replica<R> replica, RoleListener roles, long captureEveryBytes, String directoryPlace) {
-        /** For a server without a directory on a file system. */
-        public State(Replica<R> replica, RoleListener roles, long captureEveryBytes) {
-            this(replica, roles, captureEveryBytes, "");
-        }
-    }
+    record State<R>(Replica<R> replica, RoleListener roles, long captureEveryBytes, String directoryPlace) {}
 
     ApplyAgent(State<R> state, NodeMailboxes mailboxes, RequestQueues<R> requestQueues, CheckedEntries entries) {
         replica = state.replica();

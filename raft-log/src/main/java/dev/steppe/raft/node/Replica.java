@@ -57,12 +57,10 @@ final class Replica<R> {
         EXPIRED
     }
 
-    /** An empty replica of the group {@code clusterId}, which begins with the encoded {@code firstMembership}. */
-    Replica(StateMachine<R> machine, long clusterId, byte[] firstMembership) {
-        this(machine, clusterId, firstMembership, List.of());
-    }
-
-    /** The same; the commands in {@code skipped}, ascending, are not applied. */
+    /**
+     * An empty replica of the group {@code clusterId}, which begins with the encoded {@code firstMembership}. The
+     * commands in {@code skipped}, ascending, are not applied.
+     */
     Replica(StateMachine<R> machine, long clusterId, byte[] firstMembership, List<SkippedEntry> skipped) {
         this.machine = machine;
         skips = new SkippedCommands(skipped);

@@ -15,11 +15,7 @@ sealed interface SnapshotEvent {
      * The log may be deleted up to {@code index}. If the disk is short of space, this includes entries kept for slow
      * followers and for learners.
      */
-    public record Prefix(long index, boolean isUrgent) implements SnapshotEvent {
-        public Prefix(long index) {
-            this(index, false);
-        }
-    }
+    public record Prefix(long index, boolean isUrgent) implements SnapshotEvent {}
 
     /** Whether the disk is short of space, and how many snapshots ran out of space since this member started. */
     public record Space(boolean isShort, long refusedCount, long missingBytes) implements SnapshotEvent {

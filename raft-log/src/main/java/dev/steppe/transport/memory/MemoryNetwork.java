@@ -1,7 +1,6 @@
 package dev.steppe.transport.memory;
 
 import dev.steppe.base.Invariant;
-import dev.steppe.runtime.OwnerGuard;
 import dev.steppe.transport.BuildVersions;
 import dev.steppe.transport.LinkDown;
 import dev.steppe.transport.PeerIdentity;

@@ -1,4 +1,4 @@
-package dev.steppe.runtime;
+package dev.steppe.transport.memory;
 
 import dev.steppe.base.Invariant;
 import java.lang.invoke.MethodHandles;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * owner is a compare-and-set. The guard provides no other ordering: handing over an owned object safely is up to the
  * caller.
  */
-public final class OwnerGuard {
+final class OwnerGuard {
     private static final VarHandle OWNER;
 
     static {
@@ -27,12 +27,12 @@ public final class OwnerGuard {
     private @Nullable Thread owner;
 
     /** Guards {@code what}, the name reported when another thread calls. */
-    public OwnerGuard(String what) {
+    OwnerGuard(String what) {
         this.what = what;
     }
 
     /** Passes for the owner, makes the first caller the owner, and reports a broken invariant on every other thread. */
-    public void check() {
+    void check() {
         Thread current = Thread.currentThread();
         if (owner != current && !OWNER.compareAndSet(this, null, current)) {
             throw Invariant.broken(what + " is owned by another thread than the calling one", current.getName());

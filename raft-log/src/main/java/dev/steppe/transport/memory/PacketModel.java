@@ -88,16 +88,11 @@ public final class PacketModel {
         }
     }
 
-    /** Every direction has {@code everyNature} until it is changed by {@link #become}. */
+    /** Every direction has {@code everyNature}. */
     public PacketModel(NanoClock clock, Entropy entropy, Nature everyNature) {
         this.clock = clock;
         this.entropy = entropy;
         this.everyNature = everyNature;
-    }
-
-    /** Changes the nature of one direction; packets under way are not affected. */
-    void become(PeerIdentity from, PeerIdentity to, Nature nature) {
-        way(from, to).nature = nature;
     }
 
     /** Everything sent from one member to another before {@code untilNs} arrives only then. */

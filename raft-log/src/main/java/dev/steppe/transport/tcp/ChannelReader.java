@@ -71,10 +71,6 @@ final class ChannelReader extends ChannelInboundHandlerAdapter {
         });
     }
 
-    boolean isPaused() {
-        return decoder.isPaused();
-    }
-
     @Override
     public void channelActive(ChannelHandlerContext context) {
         connection.onActive();

@@ -33,7 +33,9 @@ class BroadcastTimerTest {
         timer.appended(2, 100 * MS);
         timer.committed(2, 201 * MS);
         assertEquals(Verdict.BROADCAST_SLOW, timer.report(201 * MS).verdict());
-        assertEquals(9.9, timer.report(201 * MS).electionPerBroadcast(), 0.1);
+        TimingReport timing = timer.report(201 * MS);
+        assertEquals(
+                9.9, (double) timing.electionTimeoutNs() / timing.broadcast().p999Ns(), 0.1);
     }
 
     @Test
@@ -50,9 +52,9 @@ class BroadcastTimerTest {
     @Test
     void dividesTheObservedTimeByTheLosses() {
         BroadcastTimer timer = new BroadcastTimer(ELECTION_NS, 5 * MS);
-        assertEquals(20.0, timer.report(20_005 * MS).lossesPerElection());
+        assertEquals(20.0, lossesPerElection(timer.report(20_005 * MS)));
         timer.leaderLosses(4);
-        assertEquals(5.0, timer.report(20_005 * MS).lossesPerElection());
+        assertEquals(5.0, lossesPerElection(timer.report(20_005 * MS)));
     }
 
     @Test
@@ -66,5 +68,9 @@ class BroadcastTimerTest {
         timer.appended(5_001, 10 * MS);
         timer.committed(5_001, 11 * MS);
         assertEquals(4_097, timer.report(11 * MS).broadcast().count());
+    }
+
+    private static double lossesPerElection(TimingReport report) {
+        return (double) report.meanTimeBetweenLossesNs() / report.electionTimeoutNs();
     }
 }

@@ -111,7 +111,5 @@ class MemberStateHashesTest {
         assertThrows(InvariantBroken.class, () -> history.hashAt(6 * MARK));
         assertThrows(InvariantBroken.class, () -> history.note(70 * MARK, 1));
         assertThrows(InvariantBroken.class, () -> history.note(71 * MARK + 1, 1));
-        assertEquals(2 * MARK, StateHashHistory.markAfter(MARK));
-        assertEquals(MARK, StateHashHistory.markAfter(MARK - 1));
     }
 }

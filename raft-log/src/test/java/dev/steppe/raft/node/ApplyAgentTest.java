@@ -99,7 +99,7 @@ class ApplyAgentTest {
         }
         log.writeBatch();
         agent = new ApplyAgent<>(
-                new ApplyAgent.State<>(new Replica<>(machine, 1, new byte[0]), machine, 0),
+                new ApplyAgent.State<>(new Replica<>(machine, 1, new byte[0], List.of()), machine, 0, ""),
                 mailboxes,
                 new RequestQueues<>(proposals.queue, reads),
                 new CheckedEntries(log.openCursor(), 7));

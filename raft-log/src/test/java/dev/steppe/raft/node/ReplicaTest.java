@@ -113,7 +113,7 @@ final class ReplicaTest {
     }
 
     private static Replica<Long> replica(Sum machine) {
-        return new Replica<>(machine, CLUSTER_ID, new byte[0]);
+        return new Replica<>(machine, CLUSTER_ID, new byte[0], List.of());
     }
 
     private Outcome applyNext(Replica<Long> replica) {

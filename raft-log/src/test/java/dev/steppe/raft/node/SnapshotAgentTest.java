@@ -187,7 +187,7 @@ class SnapshotAgentTest {
 
     @Test
     void keepsItsEventsWhileTheMailboxIsFull() throws OperatingFault {
-        while (mailboxes.snapshotEvents.offer(new SnapshotEvent.Prefix(1))) {
+        while (mailboxes.snapshotEvents.offer(new SnapshotEvent.Prefix(1, false))) {
             // Until the mailbox is full.
         }
         send(file());

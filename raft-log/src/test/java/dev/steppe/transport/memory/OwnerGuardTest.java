@@ -1,4 +1,4 @@
-package dev.steppe.runtime;
+package dev.steppe.transport.memory;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
