@@ -8,10 +8,11 @@ import dev.steppe.api.Engine;
 import dev.steppe.archive.Archive;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.state.StateSamples;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills processes with SIGKILL while they write to the archive. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class ArchiveKillTest {
     private static final int KILLS = 2;
     /** Afterwards enough rows are written to touch the whole file, so that any lock left behind would be found. */
@@ -98,17 +100,10 @@ final class ArchiveKillTest {
     }
 
     private Process start(String what) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (!flag.startsWith("-javaagent") && !flag.startsWith("-agentlib")) {
-                command.add(flag);
-            }
-        }
-        command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"));
-        command.add(System.getProperty("java.class.path"));
-        command.addAll(List.of(ArchivingProcess.class.getName(), what, directory.toString()));
-        return new ProcessBuilder(command)
+        return JavaCommand.of(ArchivingProcess.class)
+                .options("-Xmx256m")
+                .arguments(what, directory)
+                .builder()
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
     }

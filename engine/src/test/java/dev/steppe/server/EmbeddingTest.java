@@ -13,6 +13,8 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the example of the README exactly as printed there. */
 @Tag("portable")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class EmbeddingTest {
     @TempDir
     private Path directory;
@@ -69,13 +72,10 @@ final class EmbeddingTest {
 
     @Test
     void plainJvmIsToldWhichFlagItLacks() throws Exception {
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ArchivingProcess.class.getName(),
-                        "engine",
-                        directory.toString())
+        Process child = JavaCommand.of(ArchivingProcess.class)
+                .withoutModuleOptions()
+                .arguments("engine", directory)
+                .builder()
                 .redirectErrorStream(true)
                 .start();
         try (BufferedReader out = child.inputReader(StandardCharsets.UTF_8)) {

@@ -3,11 +3,12 @@ package dev.steppe.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class AgentCommandTest {
     @TempDir
     private Path temporary;
@@ -52,15 +54,10 @@ final class AgentCommandTest {
     @Test
     @Tag("campaign")
     void servesUntilItIsToldToEnd() throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(one -> one.startsWith("--add") || one.startsWith("-XX:+Ignore"))
-                .forEach(command::add);
-        command.add("-Djava.io.tmpdir=" + temporary);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), SteppeMain.class.getName()));
-        command.addAll(List.of("agent", "-dev", "--nodes", "2", "--http", "0"));
-        Process process = new ProcessBuilder(command)
+        Process process = JavaCommand.of(SteppeMain.class)
+                .options("-Djava.io.tmpdir=" + temporary)
+                .arguments("agent", "-dev", "--nodes", "2", "--http", "0")
+                .builder()
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {

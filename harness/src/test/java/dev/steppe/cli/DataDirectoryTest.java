@@ -5,20 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.steppe.cli.options.DataDirectory;
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs commands in separate processes with a separate directory for temporary files. */
+@StartsProcesses
 final class DataDirectoryTest {
     private static final Path MEMORY = Path.of("/dev/shm");
 
@@ -26,20 +27,13 @@ final class DataDirectoryTest {
     private Path directory;
 
     private static Process steppe(Path temporary, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (!flag.startsWith("-javaagent") && !flag.startsWith("-agentlib")) {
-                command.add(flag);
-            }
-        }
         // Netty would warn on a machine that has only a loopback interface.
-        command.add("-Dio.netty.machineId=02:00:00:00:00:01");
-        command.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp"));
-        command.add(System.getProperty("java.class.path"));
-        command.add(SteppeMain.class.getName());
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+        return JavaCommand.of(SteppeMain.class)
+                .options("-Dio.netty.machineId=02:00:00:00:00:01", "-Djava.io.tmpdir=" + temporary)
+                .arguments(List.of(arguments))
+                .builder()
+                .redirectErrorStream(true)
+                .start();
     }
 
     private boolean holds(String file) throws IOException {

@@ -4,23 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Results that could not be written are reported. */
+@StartsProcesses
 final class LostOutputTest {
     /** A device that is always full. */
     private static final Path FULL = Path.of("/dev/full");
@@ -47,17 +48,11 @@ final class LostOutputTest {
     }
 
     private static Process start(ProcessBuilder.Redirect output, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("--add-"))
-                .forEach(command::add);
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), SteppeMain.class.getName()));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(output);
-        builder.environment().remove("JAVA_TOOL_OPTIONS"); // The JVM repeats it on standard error.
-        return builder.start();
+        return JavaCommand.of(SteppeMain.class)
+                .arguments(List.of(arguments))
+                .builder()
+                .redirectOutput(output)
+                .start();
     }
 
     private static String said(Process process) throws IOException {

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class FoundServersTest {
     private static final String REGION = "eu";
-    private static final long POLL_NS = 1_000_000;
     private static final long PATIENCE_MS = 30_000;
 
     @TempDir
@@ -83,11 +81,10 @@ final class FoundServersTest {
         List<Answer> answers = new ArrayList<>();
         Node node = Node.of("node-" + ++nodeCount, "dc1", new Resources(100, 100, 100));
         client.ask(id -> new GatewayMessage.Propose(id, new Command.RegisterNodes(List.of(node))), answers::add);
-        while (answers.isEmpty()) {
-            if (client.doWork() == 0) {
-                LockSupport.parkNanos(POLL_NS);
-            }
-        }
+        Eventually.holds("the servers respond", () -> {
+            client.doWork();
+            return !answers.isEmpty();
+        });
         return answers.get(0);
     }
 }

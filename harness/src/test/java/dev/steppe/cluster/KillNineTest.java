@@ -2,6 +2,8 @@ package dev.steppe.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the end every acknowledged command is there, and all states have the same hash.
  */
 @Tag("campaign")
+@StartsProcesses
 final class KillNineTest {
     private static final int KILLS = 10;
 
@@ -25,7 +28,7 @@ final class KillNineTest {
         long seed = Long.getLong("steppe.seed", System.nanoTime());
         System.out.println("KillNineTest seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
-        String classPath = ServerChildren.ownClassPath();
+        String classPath = JavaCommand.ownClassPath();
         try (ServerChildren servers = new ServerChildren(directory, classPath)) {
             for (int kill = 0; kill < KILLS; kill++) {
                 servers.awaitAcknowledged(21, "before kill " + kill);

@@ -3,6 +3,8 @@ package dev.steppe.cluster;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Upgrades a region of three servers from each release to this build, one by one and under load. The releases are taken
  * from {@code -Dsteppe.releases}, else from {@code shared/compat} beside the repository.
  */
+@StartsProcesses
 final class RollingUpgradeTest {
     private static final Path RELEASES = Path.of(System.getProperty("steppe.releases", "../../shared/compat"));
 
@@ -33,7 +36,7 @@ final class RollingUpgradeTest {
                 .getLocation()
                 .toURI());
         String old = jar.toAbsolutePath() + File.pathSeparator + tests;
-        String present = ServerChildren.ownClassPath();
+        String present = JavaCommand.ownClassPath();
         try (ServerChildren servers = new ServerChildren(directory, old)) {
             servers.awaitAcknowledged(21, "of three old servers");
             servers.replace(1, present);

@@ -3,13 +3,13 @@ package dev.steppe.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.JavaCommand;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Writer;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,11 +38,6 @@ final class ServerChildren implements AutoCloseable {
         for (int member = 1; member <= 3; member++) {
             children.add(new Child(member, classPath));
         }
-    }
-
-    /** The class path of this process. */
-    static String ownClassPath() {
-        return System.getProperty("java.class.path");
     }
 
     int acknowledgedCount() {
@@ -128,20 +123,14 @@ final class ServerChildren implements AutoCloseable {
 
         private Child(int member, String classPath) throws IOException {
             this.member = member;
-            List<String> command = new ArrayList<>();
-            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-                if (!flag.startsWith("-javaagent") && !flag.startsWith("-agentlib")) {
-                    command.add(flag);
-                }
-            }
-            command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"));
-            command.add(classPath);
-            command.add(ServerProcess.class.getName());
-            command.add(directory.resolve("server-" + member).toString());
-            command.add(Integer.toString(member));
-            ports.forEach(port -> command.add(Integer.toString(port)));
-            process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            process = JavaCommand.of(ServerProcess.class)
+                    .options("-Xmx256m")
+                    .classPath(classPath)
+                    .arguments(directory.resolve("server-" + member), member)
+                    .arguments(ports)
+                    .builder()
+                    .redirectErrorStream(true)
+                    .start();
             in = process.outputWriter(StandardCharsets.UTF_8);
             Thread reader = new Thread(this::read, "server-" + member);
             reader.setDaemon(true);

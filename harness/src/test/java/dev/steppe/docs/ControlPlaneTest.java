@@ -3,6 +3,8 @@ package dev.steppe.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.transport.tcp.PortReservations;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
@@ -12,19 +14,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Compiles and runs the example of a control plane, as its page says. */
+@StartsProcesses
 final class ControlPlaneTest {
     private static final Path PROGRAM = Path.of("examples", "ControlPlane.java");
 
     @Test
     void doesWhatItSays() throws Exception {
-        Process program = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dport=" + PortReservations.reserve(8), // It uses the ports from 2 to 7 after this one.
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        PROGRAM.toString())
+        int port = PortReservations.reserve(8); // It uses the ports from 2 to 7 after this one.
+        Process program = JavaCommand.of(PROGRAM.toString())
+                .withoutModuleOptions()
+                .options("--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "-Dport=" + port)
+                .builder()
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader out = program.inputReader(StandardCharsets.UTF_8)) {

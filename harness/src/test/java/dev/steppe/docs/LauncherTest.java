@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.cli.SteppeMain;
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The program of the packages, {@code bin/steppe}, with the Java runtime and the classes of this test. */
 @Tag("portable")
+@StartsProcesses
 final class LauncherTest {
     private static final Path SOURCE = Path.of("src", "dist", "bin", "steppe");
     private static final String FLAGS = "-XX:+IgnoreUnrecognizedVMOptions";
@@ -41,7 +44,7 @@ final class LauncherTest {
         writeProgram(program, Files.readString(SOURCE).replace("@flags@", FLAGS));
         Files.createDirectories(home.resolve("runtime").resolve("lib"));
         java = Files.createDirectory(home.resolve("runtime").resolve("bin")).resolve("java");
-        writeProgram(java, "exec '" + Path.of(System.getProperty("java.home"), "bin", "java") + "' \"$@\"");
+        writeProgram(java, "exec '" + JavaCommand.tool("java") + "' \"$@\"");
         jar = Files.createDirectory(home.resolve("lib")).resolve("steppe.jar");
         Manifest manifest = new Manifest();
         Attributes attributes = manifest.getMainAttributes();

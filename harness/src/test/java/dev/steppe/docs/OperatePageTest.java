@@ -4,15 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.base.OperatingFault;
 import dev.steppe.endtoend.ProgramDirectory;
+import dev.steppe.processes.StartsProcesses;
+import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -26,13 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Only the second number of the loopback addresses is another one, so that other agents of this machine are not met.
  */
 @Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class OperatePageTest {
     private static final Path PAGE = Path.of("../engine/docs/operate/agent.md");
     private static final String ADDRESSES = "127.0.";
-    /** The servers of the page, by region. */
-    private static final List<String> SERVERS = List.of("1.1", "1.2", "1.3", "2.1", "3.1", "4.1");
-
-    private static final int HTTP_PORT = 4_646;
 
     @TempDir
     private Path directory;
@@ -68,7 +63,7 @@ final class OperatePageTest {
                 steppe operator raft list-peers > servers.txt
                 """;
         Path file = Files.writeString(
-                directory.resolve("page.sh"), (script + questions).replace(ADDRESSES, "127." + unusedNetwork() + "."));
+                directory.resolve("page.sh"), (script + questions).replace(ADDRESSES, "127." + ownNetwork() + "."));
         ProcessBuilder shell = new ProcessBuilder("bash", "-ex", file.toString())
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -105,22 +100,8 @@ final class OperatePageTest {
         }
     }
 
-    /** The second number of loopback addresses that no agent uses. */
-    private static int unusedNetwork() {
-        while (true) {
-            int number = ThreadLocalRandom.current().nextInt(1, 255);
-            if (SERVERS.stream().allMatch(host -> isFree("127." + number + "." + host))) {
-                return number;
-            }
-        }
-    }
-
-    private static boolean isFree(String address) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getByName(address), HTTP_PORT));
-            return true;
-        } catch (IOException used) {
-            return false;
-        }
+    /** The second number of loopback addresses. No other process reserves ports in the same block of 64. */
+    private static int ownNetwork() throws OperatingFault {
+        return PortReservations.reserve(1) / 64 % 254 + 1;
     }
 }

@@ -3,6 +3,7 @@ package dev.steppe.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.endtoend.ProgramDirectory;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * page. Only the ports of the agents are others, so that no other agent of this machine is met.
  */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class TutorialTest {
     private static final Path PAGE = Path.of("../engine/docs/start/tutorial.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)```(\\w*)\n(.*?)```");

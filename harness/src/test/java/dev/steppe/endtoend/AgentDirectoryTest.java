@@ -9,6 +9,7 @@ import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A task of the user {@code nobody} reaches its own directory, and nothing of the server. */
+@StartsProcesses
 final class AgentDirectoryTest {
     private static final String JOB = """
             {"Job": {"ID": "%1$s", "Type": "batch", "TaskGroups": [{"Name": "app",

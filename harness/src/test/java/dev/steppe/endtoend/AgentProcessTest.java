@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
@@ -18,7 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,20 +28,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Servers and clients in processes of their own, on this machine. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class AgentProcessTest {
     private static final int TASKS = 4;
-    private static final String HOST = PortReservations.HOST;
 
     @TempDir
     private Path directory;
 
-    private final List<RunningAgent> agents = new ArrayList<>();
+    @AutoClose
+    private AgentFixture agents;
 
-    /** Tasks outlive their clients, so they are ended by the process ids that they have left. */
-    @AfterEach
-    void endEverything() throws IOException {
-        agents.forEach(RunningAgent::close);
-        processes().values().forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
+    @BeforeEach
+    void openFixture() throws Exception {
+        agents = AgentFixture.ofClasses(directory);
     }
 
     private Map<String, Long> processes() throws IOException {
@@ -53,18 +54,6 @@ final class AgentProcessTest {
             }
         }
         return byAllocation;
-    }
-
-    private RunningAgent start(Path file) throws IOException {
-        RunningAgent agent = RunningAgent.start(file);
-        agents.add(agent);
-        return agent;
-    }
-
-    private Path file(String name, String content) throws IOException {
-        String shared = "data_dir = \"" + directory.resolve(name) + "\"\nname = \"" + name + "\"\nbind_addr = \"" + HOST
-                + "\"\n";
-        return Files.writeString(directory.resolve(name + ".hcl"), shared + content);
     }
 
     private String job() {
@@ -85,20 +74,19 @@ final class AgentProcessTest {
         int first = LocalAgents.firstOf(6);
         List<Integer> http = PortReservations.reservePairs(5);
         List<String> addresses = Stream.of(0, 2, 4)
-                .map(offset -> "\"" + HOST + ":" + (first + offset) + "\"")
+                .map(offset -> "\"" + agents.host() + ":" + (first + offset) + "\"")
                 .toList();
         String members = "members = { \"1\" = %s, \"2\" = %s, \"3\" = %s }".formatted(addresses.toArray());
         List<RunningAgent> servers = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            servers.add(start(file(
+            servers.add(agents.start(
                     "server-" + id,
                     "ports { http = %d }\nserver {\n  enabled = true\n  id = %d\n  bootstrap_expect = 3\n  %s\n}\n"
-                            .formatted(http.get(id - 1), id, members))));
+                            .formatted(http.get(id - 1), id, members)));
         }
-        List<Path> clientFiles = new ArrayList<>();
         List<RunningAgent> clients = new ArrayList<>();
         for (int number = 1; number <= 2; number++) {
-            clientFiles.add(file("client-" + number, """
+            clients.add(agents.start("client-" + number, """
                     ports { http = %d }
                     client {
                       enabled = true
@@ -109,11 +97,8 @@ final class AgentProcessTest {
                     plugin "raw_exec" { config { enabled = true } }
                     """.formatted(
                             http.get(2 + number), addresses, 19_000 + 1_000 * number, 19_999 + 1_000 * number)));
-            clients.add(start(clientFiles.get(number - 1)));
         }
-        for (RunningAgent agent : agents) {
-            agent.ready();
-        }
+        agents.awaitReady();
         servers.get(1).api().writeRepeatable("/v1/jobs", job());
         int leader = leader(servers.get(0).api(), first);
         ApiClient other = servers.get((leader + 1) % 3).api();
@@ -123,7 +108,7 @@ final class AgentProcessTest {
         servers.get(leader).kill();
         List<String> nodes = other.read("/v1/nodes?stale").findValuesAsText("ID");
         clients.get(0).kill();
-        RunningAgent again = start(clientFiles.get(0)).ready();
+        RunningAgent again = agents.start("client-1").ready();
         JsonNode deployment = other.await(
                 "/v1/job/web/deployment", one -> !one.path("Status").asText().equals("running"));
         assertEquals("successful", deployment.path("Status").asText(), deployment.toString());

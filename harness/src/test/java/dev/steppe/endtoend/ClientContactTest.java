@@ -12,6 +12,7 @@ import dev.steppe.client.session.ClientIdentity;
 import dev.steppe.client.session.ClientSession;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.PeerIdentity;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a real server and a client make of silence, and of two machines with one id. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class ClientContactTest {
     private static final String NODE_ID = "5b1c7a0e-3f42-4d8a-9c11-7e2d6f0a4b39";
     private static final long TIMEOUT_MS = 30_000;

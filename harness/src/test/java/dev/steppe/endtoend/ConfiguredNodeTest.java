@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.cli.SteppeMain;
+import dev.steppe.processes.StartsProcesses;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Metadata, host networks and actions of a client, all reached through a server that is another agent. */
 @Tag("campaign")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class ConfiguredNodeTest {
     private static final String METADATA = "/v1/client/metadata";
     private static final String CLIENT = """

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.steppe.processes.StartsProcesses;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -11,7 +12,6 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Ten thousand connections to one agent, half of them with a read that waits. */
 @Tag("campaign")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class HeldConnectionsTest {
     private static final int COUNT = 10_000;
     private static final int OTHER_FILES = 1_000;
@@ -45,18 +46,17 @@ final class HeldConnectionsTest {
                 "a process may open " + fileCount + " files here; this test needs " + (COUNT + OTHER_FILES)
                         + " (ulimit -n)");
         int first = LocalAgents.firstOf(3);
-        Path file = Files.writeString(
-                directory.resolve("agent.hcl"), """
-                data_dir = "%s"
+        String config = """
                 ports { http = %d }
                 server {
                   enabled = true
-                  members = { "1" = "127.0.0.1:%d" }
+                  members = { "1" = "HOST:%d" }
                 }
                 limits { http_max_conns_per_client = 20000 }
-                """.formatted(directory.resolve("data"), first, first + 1));
+                """.formatted(first, first + 1);
         List<SocketChannel> channels = new ArrayList<>();
-        try (RunningAgent agent = RunningAgent.start(file).ready()) {
+        try (AgentFixture agents = AgentFixture.ofClasses(directory)) {
+            RunningAgent agent = agents.start("agent", config).ready();
             agent.api().write("/v1/jobs", JOB);
             long index = agent.api().get("/v1/jobs").index();
             long before = agent.residentBytes();

@@ -9,12 +9,11 @@ import dev.steppe.fault.FaultProxy;
 import dev.steppe.fault.FaultProxy.End;
 import dev.steppe.fault.FaultProxy.Impairment;
 import dev.steppe.fault.FaultProxy.Impairments;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,10 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class InstalledClientTest {
     private static final String ENGINE = System.getProperty("container.engine", "");
 
-    private final List<RunningAgent> agents = new ArrayList<>();
+    private AgentFixture agents;
+
     private Path directory;
     private FaultProxy link;
     private ApiClient api;
@@ -43,20 +44,21 @@ final class InstalledClientTest {
     void startAgents(@TempDir Path scratch) throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "skipped: the driver exec needs root");
         directory = Files.setPosixFilePermissions(scratch, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path program = ProgramDirectory.find(directory).resolve("steppe");
+        agents = AgentFixture.ofProgram(
+                directory, ProgramDirectory.find(directory).resolve("steppe"));
         int port = LocalAgents.firstOf(4);
         // An address names the port of the log; requests go to the next one.
-        link = new FaultProxy("127.0.0.1:" + (port + 1));
+        link = new FaultProxy(agents.host() + ":" + (port + 1));
         int linkPort = Integer.parseInt(link.address().substring(link.address().lastIndexOf(':') + 1));
-        RunningAgent server = start(program, "server", """
+        RunningAgent server = agents.start("server", """
                 ports { http = %d }
                 server {
                   enabled = true
-                  members = { "1" = "127.0.0.1:%d" }
+                  members = { "1" = "HOST:%d" }
                 }
                 """.formatted(port + 2, port));
-        RunningAgent client = start(
-                program, "client", """
+        RunningAgent client =
+                agents.start("client", """
                 ports { http = %d }
                 client {
                   enabled = true
@@ -66,14 +68,6 @@ final class InstalledClientTest {
                 """.formatted(port + 3, linkPort - 1, ENGINE.isEmpty() ? "/no/engine" : ENGINE));
         api = server.ready().api();
         client.ready();
-    }
-
-    private RunningAgent start(Path program, String name, String content) throws IOException {
-        Path file = directory.resolve(name + ".hcl");
-        Files.writeString(file, "name = \"" + name + "\"\ndata_dir = \"" + directory.resolve(name) + "\"\n" + content);
-        RunningAgent agent = RunningAgent.start(program, file);
-        agents.add(agent);
-        return agent;
     }
 
     /** Stopping and collecting the jobs removes their containers, control groups and mounts. */
@@ -93,10 +87,9 @@ final class InstalledClientTest {
                 Eventually.equal(List.of(), () -> List.of(allocations.toFile().list()));
             }
         } finally {
-            agents.forEach(RunningAgent::close);
+            agents.close(); // Before their directory is deleted.
             if (link != null) {
                 link.close();
-                TaskProcesses.in(directory).forEach(ProcessHandle::destroyForcibly);
             }
         }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
@@ -15,8 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("campaign")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class InstalledRegionTest {
     private static final String NOMAD = System.getProperty("nomad.cli", "");
     private static final String ENGINE = System.getProperty("container.engine", "");
@@ -81,37 +82,15 @@ final class InstalledRegionTest {
     @TempDir
     private Path directory;
 
-    private final List<RunningAgent> agents = new ArrayList<>();
-    private Path program = Path.of("steppe");
+    @AutoClose
+    private AgentFixture agents;
+
     private Path processes = Path.of("pids");
     private ApiClient api = new ApiClient("");
     private String address = "";
 
-    /** Tasks outlive their clients; what a failed test has left is ended by the process ids in {@link #processes}. */
-    @AfterEach
-    void endEverything() throws IOException {
-        agents.forEach(RunningAgent::close);
-        if (Files.exists(processes)) {
-            try (Stream<Path> files = Files.list(processes)) {
-                for (Path file : files.toList()) {
-                    if (Files.size(file) > 0) {
-                        ProcessHandle.of(pid(file)).ifPresent(ProcessHandle::destroyForcibly);
-                    }
-                }
-            }
-        }
-    }
-
     private static long pid(Path file) throws IOException {
         return Long.parseLong(Files.readString(file).strip());
-    }
-
-    private RunningAgent start(String name, String content) throws IOException {
-        Path file = directory.resolve(name + ".hcl");
-        Files.writeString(file, "name = \"" + name + "\"\ndata_dir = \"" + directory.resolve(name) + "\"\n" + content);
-        RunningAgent agent = RunningAgent.start(program, file);
-        agents.add(agent);
-        return agent;
     }
 
     /** The exit code; what the command prints goes into {@code output}. */
@@ -152,16 +131,14 @@ final class InstalledRegionTest {
     void tasksAndDeploymentSurviveTheLossOfTheLeaderAndOfAClient() throws Exception {
         assumeTrue(!NOMAD.isEmpty(), "skipped: -Dnomad.cli= names no nomad command");
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
-        program = ProgramDirectory.find(directory).resolve("steppe");
+        agents = AgentFixture.ofProgram(
+                directory, ProgramDirectory.find(directory).resolve("steppe"));
         processes = Files.createDirectory(directory.resolve("pids"));
         int first = LocalAgents.firstOf(6);
         List<Integer> ports = PortReservations.reservePairs(5);
         List<RunningAgent> servers = startServers(first, ports);
-        startClient(1, first, ports);
-        startClient(2, first, ports);
-        for (RunningAgent agent : agents) {
-            agent.ready();
-        }
+        List<RunningAgent> clients = List.of(startClient(1, first, ports), startClient(2, first, ports));
+        agents.awaitReady();
         talkTo(servers.get(0));
         Files.writeString(directory.resolve("shop.nomad.hcl"), JOB.replace("PIDS", processes.toString()));
         submit("job run -var=release=1 shop.nomad.hcl");
@@ -173,7 +150,7 @@ final class InstalledRegionTest {
         talkTo(servers.get((leader + 1) % 3));
         servers.get(leader).kill();
         int client = begun.path("NodeName").asText().equals("client-1") ? 1 : 2;
-        agents.get(2 + client).kill();
+        clients.get(client - 1).kill();
         Path process = processes.resolve(begun.path("ID").asText());
         Eventually.holds(
                 "the task has written its process id", () -> process.toFile().length() > 0);
@@ -246,12 +223,13 @@ final class InstalledRegionTest {
     private List<RunningAgent> startServers(int first, List<Integer> ports) throws IOException {
         List<RunningAgent> servers = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            servers.add(start("server-" + id, """
+            servers.add(
+                    agents.start("server-" + id, """
                     ports { http = %d }
                     server {
                       enabled = true
                       id      = %d
-                      members = { "1" = "127.0.0.1:%d", "2" = "127.0.0.1:%d", "3" = "127.0.0.1:%d" }
+                      members = { "1" = "HOST:%d", "2" = "HOST:%d", "3" = "HOST:%d" }
                     }
                     """.formatted(ports.get(id - 1), id, first, first + 2, first + 4)));
         }
@@ -259,11 +237,11 @@ final class InstalledRegionTest {
     }
 
     private RunningAgent startClient(int number, int first, List<Integer> ports) throws IOException {
-        return start("client-" + number, """
+        return agents.start("client-" + number, """
                 ports { http = %d }
                 client {
                   enabled = true
-                  servers = ["127.0.0.1:%d", "127.0.0.1:%d", "127.0.0.1:%d"]
+                  servers = ["HOST:%d", "HOST:%d", "HOST:%d"]
                   min_dynamic_port = %d
                   max_dynamic_port = %d
                 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that restarts, is set back to a copy of its directory, or begins anew, while its client goes on. */
+@StartsProcesses
 final class LostHistoryTest {
     @TempDir
     private Path directory;
@@ -51,9 +53,7 @@ final class LostHistoryTest {
     void showsTheSameTimesAfterARestart() throws Exception {
         startClient();
         deploy("old");
-        api.await(
-                "/v1/job/web/evaluations",
-                rows -> rows.findValuesAsText("Status").stream().allMatch("complete"::equals));
+        api.await("/v1/job/web/evaluations", ApiClient.allRowsHave("Status", "complete"));
         List<String> before = times();
 
         agents.end(server);

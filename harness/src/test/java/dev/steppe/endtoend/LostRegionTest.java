@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("campaign")
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class LostRegionTest {
     private static final String NOMAD = System.getProperty("nomad.cli", "");
     private static final String ENGINE = System.getProperty("container.engine", "");
@@ -87,7 +89,7 @@ final class LostRegionTest {
     private static final String CLIENT = """
             client {
               enabled = true
-              servers = ["127.0.0.1:%d"]
+              servers = ["HOST:%d"]
             }
             plugin "raw_exec" { config { enabled = true } }
             plugin "docker" { config { socket = "%s" } }
@@ -96,17 +98,12 @@ final class LostRegionTest {
     @TempDir
     private Path directory;
 
-    private final List<RunningAgent> agents = new ArrayList<>();
+    @AutoClose
+    private AgentFixture agents;
+
     private Path steppe = Path.of("steppe");
     /** For each region, those of the log, of requests and of the API; then that of the client of the first region. */
     private int firstPort;
-
-    /** Tasks outlive their clients. What a failed test leaves in containers ends by itself. */
-    @AfterEach
-    void endEverything() {
-        agents.forEach(RunningAgent::close);
-        TaskProcesses.in(directory).forEach(ProcessHandle::destroyForcibly);
-    }
 
     @Test
     void keepsItsTasksAndRollsOutTheNextRelease() throws Exception {
@@ -116,16 +113,15 @@ final class LostRegionTest {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.writeString(directory.resolve("shop.nomad.hcl"), JOB);
         steppe = ProgramDirectory.find(directory).resolve("steppe");
+        agents = AgentFixture.ofProgram(directory, steppe);
         firstPort = LocalAgents.firstOf(7);
-        RunningAgent east = start("east", server("east"));
-        start("west", server("west") + CLIENT.formatted(logPort("west"), ENGINE));
-        start(
+        RunningAgent east = agents.start("east", server("east"));
+        agents.start("west", server("west") + CLIENT.formatted(logPort("west"), ENGINE));
+        agents.start(
                 "east-client",
                 "region = \"east\"\nports { http = %d }\n".formatted(firstPort + 6)
                         + CLIENT.formatted(logPort("east"), ENGINE));
-        for (RunningAgent agent : agents) {
-            agent.ready();
-        }
+        agents.awaitReady();
         assertEquals(
                 PLANNERS,
                 api("east")
@@ -143,14 +139,14 @@ final class LostRegionTest {
         east.kill();
         Files.move(directory.resolve("east"), directory.resolve("first-loss"));
         run(steppe, "server restore backup --config east.hcl --variables-key variables.key");
-        east = start("east", server("east")).ready();
+        east = agents.start("east", server("east")).ready();
         assertRestored(tasks, 0);
         tasks = rollOut(1);
 
         nomad("operator snapshot save east.snap");
         east.kill();
         Files.move(directory.resolve("east"), directory.resolve("second-loss"));
-        start("east", server("east")).ready();
+        agents.start("east", server("east")).ready();
         Files.copy(directory.resolve("variables.key"), directory.resolve("east/variables.key"));
         api("east").await("/v1/nodes", nodes -> nodes.size() == 1);
         nomad("operator snapshot restore east.snap");
@@ -159,11 +155,7 @@ final class LostRegionTest {
 
         nomad("job stop -global shop");
         for (String region : REGIONS) {
-            api(region)
-                    .await(
-                            "/v1/job/shop/allocations",
-                            rows -> rows.findValuesAsText("ClientStatus").stream()
-                                    .allMatch("complete"::equals));
+            api(region).await("/v1/job/shop/allocations", ApiClient.allRowsHave("ClientStatus", "complete"));
         }
     }
 
@@ -215,7 +207,7 @@ final class LostRegionTest {
     }
 
     private String address(String region) {
-        return "127.0.0.1:" + (logPort(region) + 2);
+        return agents.host() + ":" + (logPort(region) + 2);
     }
 
     private ApiClient api(String region) {
@@ -229,23 +221,15 @@ final class LostRegionTest {
                 ports { http = %d }
                 server {
                   enabled        = true
-                  members        = { "1" = "127.0.0.1:%d" }
+                  members        = { "1" = "HOST:%d" }
                   num_schedulers = %d
                 }
                 other_region "%s" {
-                  members = { "1" = "127.0.0.1:%d" }
+                  members = { "1" = "HOST:%d" }
                   http    = "%s"
                 }
                 """.formatted(
                         region, logPort(region) + 2, logPort(region), PLANNERS, other, logPort(other), address(other));
-    }
-
-    private RunningAgent start(String name, String content) throws IOException {
-        Path file = directory.resolve(name + ".hcl");
-        Files.writeString(file, "name = \"" + name + "\"\ndata_dir = \"" + directory.resolve(name) + "\"\n" + content);
-        RunningAgent agent = RunningAgent.start(steppe, file);
-        agents.add(agent);
-        return agent;
     }
 
     private String nomad(String line) throws IOException, InterruptedException {

@@ -4,15 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.cli.SteppeMain;
+import dev.steppe.processes.JavaCommand;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Where the program {@code steppe} is: in the package, if this build has made it, or for the classes of this build. */
 public final class ProgramDirectory {
+    private static final String USER_OPTIONS = "$STEPPE_JAVA_OPTIONS";
+
     private ProgramDirectory() {}
 
     /**
@@ -39,19 +42,14 @@ public final class ProgramDirectory {
                 return place;
             }
         }
-        String flags = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("--add") || flag.startsWith("-XX:+Ignore"))
+        List<String> words = JavaCommand.of(SteppeMain.class)
+                .options("-Xms32m", USER_OPTIONS)
+                .words();
+        String command = words.stream()
+                .map(word -> word.equals(USER_OPTIONS) ? word : "'" + word + "'")
                 .collect(Collectors.joining(" "));
         Path program = Files.createDirectories(scratch.resolve("bin")).resolve("steppe");
-        Files.writeString(program, """
-                #!/bin/sh
-                usual="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms32m"
-                exec "%s/bin/java" %s $usual $STEPPE_JAVA_OPTIONS -cp "%s" %s "$@"
-                """.formatted(
-                        System.getProperty("java.home"),
-                        flags,
-                        System.getProperty("java.class.path"),
-                        SteppeMain.class.getName()));
+        Files.writeString(program, "#!/bin/sh\nexec " + command + " \"$@\"\n");
         assertTrue(program.toFile().setExecutable(true));
         return program.getParent();
     }

@@ -15,6 +15,7 @@ import dev.steppe.agent.remote.OperatorTls;
 import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.agent.tls.CertificateAuthority.Names;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.tcp.PortReservations;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server and a client with certificates, each an agent of its own in this process. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class SecuredAgentTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String JOB = """

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two regions that know each other by {@code other_region}, each with an agent of its own. */
 @Tag("campaign")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class SeparateRegionsTest {
     private static final String JOB = """
             {"Job": {"ID": "shop", "Type": "service",
@@ -88,8 +90,7 @@ final class SeparateRegionsTest {
             east.done("DELETE", "/v1/job/shop?global=true", "");
             for (String region : List.of("east", "west")) {
                 east.await(
-                        "/v1/job/shop/allocations?region=" + region,
-                        rows -> !rows.findValuesAsText("ClientStatus").contains("running"));
+                        "/v1/job/shop/allocations?region=" + region, ApiClient.allRowsHave("ClientStatus", "complete"));
             }
             agents.end(two);
             Eventually.equal(

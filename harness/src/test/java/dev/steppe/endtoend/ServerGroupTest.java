@@ -9,6 +9,7 @@ import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RemoteCommandSession;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three servers and a client that was told the address of one of them, in this process. */
 @Tag("campaign")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class ServerGroupTest {
     private static final String JOB = """
             {"Job": {"ID": "%s", "Type": "service", "TaskGroups": [{"Name": "app", "Count": %d, "Tasks": [

@@ -4,16 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.region.spi.RolloutWatcherProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The planners and the rollout watcher of an agent in a process of its own. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class ServerSettingsTest {
     private static final String JOB = """
             {"Job": {"ID": "web", "Multiregion": {"Regions": [{"Name": "global"}]}, "TaskGroups": [{"Name": "app",
@@ -31,19 +32,18 @@ final class ServerSettingsTest {
                         .resolve(RolloutWatcherProvider.class.getName()),
                 FreezeWatcherProvider.class.getName());
         int first = LocalAgents.firstOf(3);
-        Path file = Files.writeString(
-                directory.resolve("agent.hcl"), """
-                data_dir = "%s"
+        String config = """
                 ports { http = %d }
                 server {
                   enabled         = true
-                  members         = { "1" = "127.0.0.1:%d" }
+                  members         = { "1" = "HOST:%d" }
                   num_schedulers  = 3
                   rollout_watcher = "freeze"
                   rollout_watcher_config { reason = "no release before Monday" }
                 }
-                """.formatted(directory.resolve("data"), first, first + 1));
-        try (RunningAgent agent = RunningAgent.start(file, List.of(plugin)).ready()) {
+                """.formatted(first, first + 1);
+        try (AgentFixture agents = AgentFixture.ofClasses(directory, plugin)) {
+            RunningAgent agent = agents.start("agent", config).ready();
             ApiClient api = agent.api();
             assertEquals(
                     3,

@@ -10,6 +10,7 @@ import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.SteppeMain;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code operator snapshot save} and {@code restore} against agents in this process. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class SnapshotRoutesTest {
     private static final String JOB = """
             {"Job": {"ID": "%s", "TaskGroups": [{"Name": "web", "Count": 1, "Tasks": [{

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.agent.tls.CertificateAuthority.Names;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The data of ended allocations, between a real server and real clients with certificates. */
 @Tag("campaign")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class StickyDiskTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<String> HOSTS = List.of("localhost", "127.0.0.1");

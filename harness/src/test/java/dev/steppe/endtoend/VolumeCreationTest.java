@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.processes.StartsProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A server and a client, each an agent of its own: volumes that the server lets the client make. */
 @Tag("campaign")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class VolumeCreationTest {
     private static final String JOB = """
             {"Job": {"ID": "%1$s", "Type": "batch", "TaskGroups": [{"Name": "app",

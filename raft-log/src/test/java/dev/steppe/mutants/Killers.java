@@ -1,9 +1,9 @@
 package dev.steppe.mutants;
 
+import dev.steppe.processes.JavaCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,15 +78,12 @@ final class Killers {
 
     private void runIn(List<String> jobs) throws IOException, InterruptedException {
         Files.createDirectories(FOLDER);
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("--") || flag.startsWith("-XX:"))
-                .forEach(command::add);
-        command.addAll(List.of("-Xmx1500m", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(KillerProcess.class.getName(), mutantFolder.toString()));
-        command.addAll(jobs);
-        Process process = new ProcessBuilder(command)
+        Process process = JavaCommand.of(KillerProcess.class)
+                .withOptimizingCompiler()
+                .options("-Xmx1500m")
+                .arguments(mutantFolder)
+                .arguments(jobs)
+                .builder()
                 .redirectError(
                         ProcessBuilder.Redirect.appendTo(FOLDER.resolve("said").toFile()))
                 .start();

@@ -3,6 +3,8 @@ package dev.steppe.realdisk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.StartsProcesses;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A file system that another process fills completely while a server runs on it: it refuses commands while not even a
  * snapshot frees space, answers reads, keeps leading, and continues when there is space.
  */
+@StartsProcesses
 final class FilledDiskTest {
     private static final int PAYLOAD_BYTES = 2_000;
     private static final int PAUSE_MAX_NS = 30_000_000;
@@ -38,9 +41,9 @@ final class FilledDiskTest {
         try {
             fillAndClear(mountPoint, 1);
         } finally {
-            SystemTools.await(
-                    () -> SystemTools.exitCode("umount", mountPoint.toString()) == 0,
-                    "no process to use " + mountPoint);
+            Eventually.holds(
+                    "no process to use " + mountPoint,
+                    () -> SystemTools.exitCode("umount", mountPoint.toString()) == 0);
         }
     }
 
@@ -94,13 +97,12 @@ final class FilledDiskTest {
     /** Takes all there is, and what the server gives back, until {@code isNoticed} holds. */
     private static void fill(Path filler, Condition isNoticed) throws IOException {
         try (OutputStream out = Files.newOutputStream(filler)) {
-            SystemTools.await(
-                    () -> {
+            Eventually.holds(
+                    "the server to refuse commands, answer reads and tell people that the disk is full", () -> {
                         takeAll(out, 64 << 10);
                         takeAll(out, 1);
                         return isNoticed.holds();
-                    },
-                    "the server to refuse commands, answer reads and tell people that the disk is full");
+                    });
         }
     }
 

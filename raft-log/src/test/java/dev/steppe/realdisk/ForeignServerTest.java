@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.runtime.HaltSwitch;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What others do to a directory that is in use ({@code raft-log/FAULTS.md#storage}): cut its files short, start on it,
  * copy it.
  */
+@StartsProcesses
 final class ForeignServerTest {
     private static final int PAYLOAD_BYTES = 1_000;
 

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.node.LoopbackMembers;
 import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three members in three processes, of which the leader's disk fails or hangs ({@code raft-log/FAULTS.md#storage}): it
  * steps down, the others continue, and it returns.
  */
+@StartsProcesses
 final class GroupDiskTest {
     private static final int PAYLOAD_BYTES = 1_000;
 
@@ -90,12 +93,10 @@ final class GroupDiskTest {
     /** Waits for a leader other than {@code excluded} in the latest term that acknowledges commands. */
     private int awaitLeader(int excluded) throws Exception {
         int[] leader = {-1};
-        SystemTools.await(
-                () -> {
-                    leader[0] = newestLeader();
-                    return leader[0] >= 0 && leader[0] != excluded;
-                },
-                "a leader other than " + excluded);
+        Eventually.holds("a leader other than " + excluded, () -> {
+            leader[0] = newestLeader();
+            return leader[0] >= 0 && leader[0] != excluded;
+        });
         children.get(leader[0]).awaitAcks(50);
         return leader[0];
     }
@@ -123,7 +124,8 @@ final class GroupDiskTest {
         for (ServerChild child : children) {
             child.pause();
         }
-        SystemTools.await(
+        Eventually.holds(
+                "all members to hold the same",
                 () -> children.stream()
                                 .map(child -> {
                                     String[] status = child.statusUnchecked();
@@ -132,8 +134,7 @@ final class GroupDiskTest {
                                 })
                                 .collect(Collectors.toSet())
                                 .size()
-                        == 1,
-                "all members to hold the same");
+                        == 1);
         List<NavigableMap<Long, Long>> windows = new ArrayList<>();
         for (ServerChild child : children) {
             windows.add(child.stop());
@@ -157,7 +158,7 @@ final class GroupDiskTest {
                     .redirectErrorStream(true)
                     .redirectOutput(folder.resolve("tracer").toFile())
                     .start();
-            SystemTools.await(() -> !process.isAlive() || isWritten(file), "a call to be caught");
+            Eventually.holds("a call to be caught", () -> !process.isAlive() || isWritten(file));
             assertTrue(process.isAlive() || isWritten(file), "strace could not hold the process");
             return new Tracer(process);
         }
@@ -169,7 +170,7 @@ final class GroupDiskTest {
         @Override
         public void close() {
             process.destroy();
-            SystemTools.await(() -> !process.isAlive(), "strace to let go");
+            Eventually.holds("strace to let go", () -> !process.isAlive());
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.steppe.realdisk;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.StartsProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of log, so that every kind of step on the disk is under way at some of the deaths; entries are written by turns at
  * their position and through a mapping ({@code raft-log/FAULTS.md#storage}).
  */
+@StartsProcesses
 final class KillTest {
     private static final int CYCLES = 10;
     private static final int EXTENDED_CYCLES = 210;

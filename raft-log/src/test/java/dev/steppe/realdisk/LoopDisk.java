@@ -1,5 +1,6 @@
 package dev.steppe.realdisk;
 
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,9 +130,9 @@ public final class LoopDisk implements AutoCloseable {
     private void unmount() {
         if (isMounted) {
             // A process that was killed may still be going away.
-            SystemTools.await(
-                    () -> SystemTools.exitCode("umount", mountPoint.toString()) == 0,
-                    "no process to use " + mountPoint);
+            Eventually.holds(
+                    "no process to use " + mountPoint,
+                    () -> SystemTools.exitCode("umount", mountPoint.toString()) == 0);
             isMounted = false;
         }
     }
@@ -140,8 +141,7 @@ public final class LoopDisk implements AutoCloseable {
     public void close() throws IOException {
         if (isOuterMounted) {
             unmount();
-            SystemTools.await(
-                    () -> SystemTools.exitCode("umount", outer.toString()) == 0, "no process to use " + outer);
+            Eventually.holds("no process to use " + outer, () -> SystemTools.exitCode("umount", outer.toString()) == 0);
             isOuterMounted = false;
         }
         SystemTools.run("rm", "-rf", folder.toString());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.processes.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Power cuts on a real ext4 ({@code raft-log/FAULTS.md#storage}): the disk as it was at a random moment under load, or
  * while a server was recovering from the cut before. What was acknowledged before the cut is there.
  */
+@StartsProcesses
 final class PowerCutTest {
     private static final int PAYLOAD_BYTES = 1_000;
     private static final int PAUSE_MAX_NS = 60_000_000;

@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.JavaCommand;
 import dev.steppe.realdisk.server.LoggedServer;
+import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Writer;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,20 +84,12 @@ public final class ServerChild implements AutoCloseable {
             Program program, Path errorFolder, AcknowledgedEntries acknowledged, Object... arguments)
             throws IOException {
         List<String> command = new ArrayList<>(program.wrapper());
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (!flag.startsWith("-javaagent") && !flag.startsWith("-agentlib")) {
-                command.add(flag);
-            }
-        }
-        command.addAll(List.of("-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+PerfDisableSharedMem"));
-        command.add("-XX:ErrorFile=" + errorFolder.resolve("hs_err_%p.log"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        command.addAll(program.flags());
-        command.add(program.main().getName());
-        for (Object argument : arguments) {
-            command.add(argument.toString());
-        }
+        command.addAll(JavaCommand.of(program.main())
+                .options("-Xmx96m", "-XX:+PerfDisableSharedMem")
+                .options("-XX:ErrorFile=" + errorFolder.resolve("hs_err_%p.log"))
+                .options(program.flags().toArray(String[]::new))
+                .arguments(arguments)
+                .words());
         return new ServerChild(command, errorFolder, acknowledged, arguments.length == ARGUMENTS_ALONE);
     }
 
@@ -171,14 +164,14 @@ public final class ServerChild implements AutoCloseable {
     /** Waits for {@code count} more acknowledgements. */
     public void awaitAcks(int count) {
         int target = ackCount.get() + count;
-        SystemTools.await(
-                () -> ackCount.get() >= target || !process.isAlive(), count + " acknowledgements; it said: " + words());
+        Eventually.holds(
+                count + " acknowledgements; it said: " + words(), () -> ackCount.get() >= target || !process.isAlive());
         assertTrue(ackCount.get() >= target, () -> "it ended by itself; it said: " + words());
     }
 
     /** Waits for {@code count} acknowledgements; false if it ended before that. */
     public boolean isServing(int count) {
-        SystemTools.await(() -> ackCount.get() >= count || !process.isAlive(), "a server to serve or to end");
+        Eventually.holds("a server to serve or to end", () -> ackCount.get() >= count || !process.isAlive());
         return ackCount.get() >= count;
     }
 

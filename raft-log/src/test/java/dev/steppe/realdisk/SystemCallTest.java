@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.realdisk.server.LoggedServer;
 import dev.steppe.runtime.HaltSwitch;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ({@code raft-log/FAULTS.md#storage}).
  */
 @Tag("campaign")
+@StartsProcesses
 final class SystemCallTest {
     private static final int WINDOWS = 12;
     private static final int TEMPLATE_WINDOWS = 20;

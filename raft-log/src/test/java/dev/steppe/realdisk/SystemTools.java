@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Assumptions;
 
 /** Programs of the system, and waiting for what other processes do. */
@@ -59,15 +57,6 @@ public final class SystemTools {
     public static String output(String... command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    }
-
-    /** Waits, and gives up long after anybody would. */
-    public static void await(BooleanSupplier condition, String what) {
-        long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < untilNs, () -> "waited in vain for " + what);
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 
     public static void print(String sentence) {

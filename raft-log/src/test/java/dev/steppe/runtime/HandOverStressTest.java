@@ -3,12 +3,11 @@ package dev.steppe.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.JavaCommand;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,16 +45,13 @@ final class HandOverStressTest {
     private void race(List<String> effort) throws IOException, InterruptedException {
         Assumptions.assumeTrue(
                 Runtime.getRuntime().availableProcessors() > 1, "skipped: threads cannot race on one core");
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        List<String> flags = flags();
-        command.addAll(flags);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "org.openjdk.jcstress.Main"));
-        command.addAll(List.of("-t", "dev\\.steppe\\..*Stress.*", "-r", "report", "-hs", "256"));
-        command.addAll(List.of("-jvmArgs", String.join(" ", flags)));
-        command.addAll(effort);
         Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(command)
+        Process process = JavaCommand.of("org.openjdk.jcstress.Main")
+                .withOptimizingCompiler()
+                .arguments("-t", "dev\\.steppe\\..*Stress.*", "-r", "report", "-hs", "256")
+                .arguments("-jvmArgs", String.join(" ", JavaCommand.ownModuleOptions()))
+                .arguments(effort)
+                .builder()
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -72,12 +68,5 @@ final class HandOverStressTest {
         }
         assertTrue(plannedCount >= CASE_COUNT, said);
         assertEquals(plannedCount, passedCount, said);
-    }
-
-    /** The options of this JVM that open modules; without its agents and memory settings. */
-    private static List<String> flags() {
-        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("--") || flag.equals("-XX:+IgnoreUnrecognizedVMOptions"))
-                .toList();
     }
 }

@@ -1,11 +1,12 @@
 package dev.steppe.benchmarks.place;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.benchmarks.fixture.Printed;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,9 +30,12 @@ final class PlacementTablesTest {
     void placesWholeGroupsOrNothing() throws Exception {
         String text = Printed.by(() -> AllAtOnceMain.main(new String[] {"5", "300", "100"}));
         assertEquals(3, rows(text).size(), text);
-        assertTrue(text.contains("all at once, 0 are placed"), text);
-        assertFalse(text.contains(", 0 find a node"), text);
-        assertFalse(text.contains(", 100 find a node"), text);
+        Matcher counts = Pattern.compile(
+                        "of 100 that ask for \\d+ cores each, (\\d+) find a node; all at once, 0 are placed")
+                .matcher(text);
+        assertTrue(counts.find(), text);
+        int placedInParts = Integer.parseInt(counts.group(1));
+        assertTrue(placedInParts > 0 && placedInParts < 100, text);
     }
 
     @Test

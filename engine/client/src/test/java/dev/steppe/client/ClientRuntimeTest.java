@@ -7,6 +7,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client from an assignment to the end of its tasks. */
+@StartsProcesses
 final class ClientRuntimeTest {
     private static final String JOB = """
             {

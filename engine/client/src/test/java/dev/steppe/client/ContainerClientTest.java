@@ -11,6 +11,7 @@ import dev.steppe.client.driver.TaskStats;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.transport.tcp.PortReservations;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A service in a container, if there is an engine; see {@code DockerDriverTest}. */
+@StartsProcesses
 final class ContainerClientTest {
     private static final String ENGINE = System.getProperty("container.engine", "");
 

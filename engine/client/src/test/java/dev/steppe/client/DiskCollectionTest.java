@@ -11,6 +11,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** When a client deletes ended allocations, and that slow downloads hold up nothing. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class DiskCollectionTest {
     private static final String LARGE = "head -c 2000000 /dev/zero > local/data";
     private static final long INTERVAL_MS = 60_000;

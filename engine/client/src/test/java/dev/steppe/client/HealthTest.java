@@ -13,6 +13,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When an allocation is healthy. */
+@StartsProcesses
 final class HealthTest {
     private static final Update POLICY = Update.DEFAULT.toBuilder()
             .minHealthyTimeMs(10)
@@ -118,7 +120,10 @@ final class HealthTest {
             Files.createFile(fixture.directory(id).resolve("main/up"));
             status.set(200);
             fixture.advanceMs(5_000);
-            fixture.await(id, update -> update.checks().stream().allMatch(CheckResult::passes));
+            fixture.await(
+                    id,
+                    update ->
+                            update.checks().stream().filter(CheckResult::passes).count() == 3);
             assertEquals(Health.UNKNOWN, fixture.await(id, ClientStatus.RUNNING).health());
             fixture.advanceMs(10_000);
             fixture.await(id, update -> update.health() == Health.HEALTHY);

@@ -14,6 +14,8 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a client finds after another one that was killed, or whose files were damaged. */
+@StartsProcesses
 final class RestoredClientTest {
     private static final String SCRIPT = "trap 'exit 0' TERM; echo run; while :; do sleep 0.05; done";
 
@@ -68,14 +71,9 @@ final class RestoredClientTest {
 
     @Test
     void tasksOfAKilledClientAreFoundAndNotStartedAgain() throws Exception {
-        Process killed = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        KilledClient.class.getName(),
-                        directory.toString())
+        Process killed = JavaCommand.of(KilledClient.class)
+                .arguments(directory)
+                .builder()
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader lines = killed.inputReader()) {

@@ -15,6 +15,7 @@ import dev.steppe.client.files.TaskFiles;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The secrets of a task in memory, from its first start to the end of its allocation. */
+@StartsProcesses
 final class SecretsTest {
     private static final String ENGINE = System.getProperty("container.engine", "");
     private static final String TEMPLATE =

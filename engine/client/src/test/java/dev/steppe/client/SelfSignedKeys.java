@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.processes.JavaCommand;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -18,8 +19,7 @@ public final class SelfSignedKeys {
 
     /** Presents a new certificate for 127.0.0.1 and shop.test, which it stores in {@code file}. */
     public static SSLContext context(Path file) throws Exception {
-        String keytool =
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+        String keytool = JavaCommand.tool("keytool");
         List<String> command = new ArrayList<>(List.of(keytool, "-genkeypair", "-keyalg", "EC", "-dname", "CN=shop"));
         command.addAll(List.of(
                 "-ext", "san=ip:127.0.0.1,dns:shop.test", "-keystore", file.toString(), "-storepass", PASSWORD));

@@ -8,6 +8,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client beside a container engine that pulls for ever, or responds only to pings. */
+@StartsProcesses
 final class SlowEngineTest {
     /** More than the client has workers. */
     private static final int TASKS = 12;

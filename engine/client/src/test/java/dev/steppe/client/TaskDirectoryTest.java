@@ -7,12 +7,14 @@ import dev.steppe.client.files.Owner;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a real process finds in its directory. */
+@StartsProcesses
 final class TaskDirectoryTest {
     @TempDir
     private Path directory;

@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When tasks start, start again and end. */
+@StartsProcesses
 final class TaskLifecycleTest {
     private static final String FOREVER = "while :; do sleep 0.05; done";
     private static final String CLEANER = script("last", "echo cleaned", ", 'Lifecycle': {'Hook': 'poststop'}");

@@ -12,6 +12,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a task finds in its environment. */
+@StartsProcesses
 final class TaskVariablesTest {
     private static final Held HELD = new Held(
             List.of(),

@@ -3,10 +3,12 @@ package dev.steppe.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.processes.StartsProcesses;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The variables that a server sends to the client of a group. */
+@StartsProcesses
 final class TemplateVariablesTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """

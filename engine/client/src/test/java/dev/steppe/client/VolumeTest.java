@@ -16,6 +16,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Directories of the machine that tasks see among their files. */
+@StartsProcesses
 final class VolumeTest {
     private static final String ENGINE = System.getProperty("container.engine", "");
 

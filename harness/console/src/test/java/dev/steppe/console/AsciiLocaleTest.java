@@ -3,8 +3,9 @@ package dev.steppe.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@StartsProcesses
 final class AsciiLocaleTest {
     /** The shell writes the accents, so that the locale of this test does not matter. */
     private static final String WITHOUT_LOCALE =
@@ -22,11 +24,7 @@ final class AsciiLocaleTest {
     @Test
     void keepsAccentsInArgumentsEnvironmentFileNamesAndCommands(@TempDir Path directory) throws Exception {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", WITHOUT_LOCALE, "sh"));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("--add-"))
-                .forEach(command::add);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Probe.class.getName()));
+        command.addAll(JavaCommand.of(Probe.class).words());
         Process process = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
@@ -80,6 +81,11 @@ public final class ApiClient {
     /** The object at {@code path} as soon as it can be read, for instance after an election. */
     public JsonNode await(String path) throws IOException, InterruptedException {
         return await(path, found -> true);
+    }
+
+    /** Whether a list has rows, and {@code value} in {@code field} of every row. */
+    public static Predicate<JsonNode> allRowsHave(String field, String value) {
+        return rows -> Set.copyOf(rows.findValuesAsText(field)).equals(Set.of(value));
     }
 
     /** Follows the object at {@code path} with blocking queries until it is as wanted. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.waiting.Eventually;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** From a submission over HTTP to a process on this machine, and back to its output. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class LocalClientTest {
     private static final String JOB = """
             {"Job": {"ID": "hello", "Type": "batch", "TaskGroups": [{"Name": "app", "Tasks": [

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with {@code -Dnomad.cli=/path/to/nomad}.
  */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class NomadCommandTest {
     private static final long PATIENCE_SECONDS = 60;
 

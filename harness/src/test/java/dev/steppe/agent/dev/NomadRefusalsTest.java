@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Refusals have the statuses and words that Nomad 1.11.3 answered, and messages have ids that can be looked up. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class NomadRefusalsTest {
     private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
     private static final int ID_LENGTH = 36;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A job of two regions that is sent to east: what west checks, and what it keeps. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class RegionalAdmissionTest {
     private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
     private static final String REGIONS = """

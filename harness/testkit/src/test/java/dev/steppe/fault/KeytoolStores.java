@@ -1,5 +1,6 @@
 package dev.steppe.fault;
 
+import dev.steppe.processes.JavaCommand;
 import dev.steppe.transport.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +59,7 @@ final class KeytoolStores {
     private static void keytool(Path store, List<String> words, List<String> more)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.add(JavaCommand.tool("keytool"));
         command.add("-J-XX:TieredStopAtLevel=1");
         command.addAll(words);
         command.addAll(more);

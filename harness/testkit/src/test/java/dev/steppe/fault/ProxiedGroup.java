@@ -31,6 +31,7 @@ import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
 import dev.steppe.transport.tls.TlsConfig;
 import dev.steppe.transport.tls.TlsCredentials;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,8 +48,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +62,6 @@ final class ProxiedGroup implements AutoCloseable {
     private static final RaftConfig.Snapshots SNAPSHOTS = new RaftConfig.Snapshots(0, 0, 0);
     private static final RaftConfig.Options OPTIONS =
             RaftConfig.Options.DEFAULT.with(SNAPSHOTS).withVotersWithin(RaftConfig.Options.ANY_DISTANCE);
-    private static final int LOOKS_MAX_COUNT = 30_000;
     private static final int WAITING_MAX_COUNT = 32;
 
     final ProxiedNetwork network;
@@ -386,20 +385,19 @@ final class ProxiedGroup implements AutoCloseable {
         });
     }
 
-    /** Polls {@code condition} a bounded number of times. */
+    /** Waits for {@code condition}; a failure shows the servers' states and the refused links. */
     void await(String what, BooleanSupplier condition) {
-        IdleStrategy idle = new BackoffIdleStrategy();
-        for (int look = 0; look < LOOKS_MAX_COUNT; look++) {
-            if (condition.getAsBoolean()) {
-                return;
-            }
-            assertEquals(List.of(), halts.halts());
-            idle.idle();
+        try {
+            Eventually.holds(what, () -> {
+                assertEquals(List.of(), halts.halts());
+                return condition.getAsBoolean();
+            });
+        } catch (ConditionTimeoutException timeout) {
+            StringBuilder text = new StringBuilder("not so: ").append(what);
+            running().forEach(server -> text.append("\n  ").append(server.status()));
+            refusals.forEach(refusal -> text.append("\n  ").append(refusal.line()));
+            throw new AssertionError(text.toString(), timeout);
         }
-        StringBuilder text = new StringBuilder("not so: ").append(what);
-        running().forEach(server -> text.append("\n  ").append(server.status()));
-        refusals.forEach(refusal -> text.append("\n  ").append(refusal.line()));
-        throw new AssertionError(text.toString());
     }
 
     @Override

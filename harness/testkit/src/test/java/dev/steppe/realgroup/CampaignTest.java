@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.fault.PartitionShape;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.realgroup.Campaign.Outcome;
 import dev.steppe.realgroup.Campaign.Plan;
 import dev.steppe.realgroup.FaultInjector.Strike;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * membership changes: the history of the clients is linearizable, no acknowledged command is lost, and all members end
  * in the same state.
  */
+@StartsProcesses
 final class CampaignTest {
     /** All members use the clock of one machine; leases are configured for this drift nevertheless. */
     private static final int DRIFT_MAX_PPM = 10_000;

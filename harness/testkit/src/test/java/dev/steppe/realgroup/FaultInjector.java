@@ -1,5 +1,7 @@
 package dev.steppe.realgroup;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.steppe.fault.FaultProxy;
 import dev.steppe.fault.FaultProxy.End;
 import dev.steppe.fault.FaultProxy.Impairment;
@@ -9,6 +11,7 @@ import dev.steppe.fault.PartitionShape.Step;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.realgroup.Group.Status;
 import dev.steppe.realgroup.MemberProcess.Answer;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,14 +20,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Injects one fault after another into the group, and waits after each until clients have received a number of answers.
  * Every round has each fault once, with order and severity from the seed. Owned by the campaign's thread.
  */
 final class FaultInjector {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private final Group group;
     private final History history;
     private final SeededRandom random;
@@ -366,13 +368,16 @@ final class FaultInjector {
 
     /** Polls until the condition holds; fails after far more time than it may take, or if a member ended on its own. */
     void await(String what, Condition condition) throws InterruptedException {
-        long untilNs = System.nanoTime() + PATIENCE_NS;
-        while (!condition.holds()) {
-            String ended = group.endedByItself();
-            if (!ended.isEmpty() || System.nanoTime() > untilNs) {
-                throw new AssertionError("waited in vain for " + what + "; " + ended + states());
-            }
-            LockSupport.parkNanos(LOOK_NS);
+        try {
+            Eventually.holds(what, () -> {
+                if (condition.holds()) {
+                    return true;
+                }
+                assertEquals("", group.endedByItself());
+                return false;
+            });
+        } catch (ConditionTimeoutException | AssertionError failure) {
+            throw new AssertionError("waited in vain for " + what + states(), failure);
         }
     }
 

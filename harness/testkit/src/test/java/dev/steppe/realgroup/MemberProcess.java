@@ -1,15 +1,13 @@
 package dev.steppe.realgroup;
 
+import dev.steppe.processes.JavaCommand;
 import dev.steppe.realgroup.member.MemberMain;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Writer;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -47,17 +45,12 @@ final class MemberProcess {
     /** Starts {@link MemberMain} with these arguments. */
     MemberProcess(int memberId, List<String> arguments) throws IOException {
         this.memberId = memberId;
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (!flag.startsWith("-javaagent") && !flag.startsWith("-agentlib")) {
-                command.add(flag);
-            }
-        }
-        command.addAll(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+PerfDisableSharedMem"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), MemberMain.class.getName()));
-        command.addAll(arguments);
-        process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process = JavaCommand.of(MemberMain.class)
+                .options("-Xmx128m", "-XX:+PerfDisableSharedMem")
+                .arguments(arguments)
+                .builder()
+                .redirectErrorStream(true)
+                .start();
         in = process.outputWriter(StandardCharsets.UTF_8);
         Thread reader = new Thread(this::read, "member-" + memberId);
         reader.setDaemon(true);

@@ -7,13 +7,13 @@ import static dev.steppe.raft.log.LogFixture.writeForced;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.processes.JavaCommand;
 import dev.steppe.raft.storage.WriteStrategy;
 import dev.steppe.raft.storage.file.DirectoryVerdict;
 import dev.steppe.raft.storage.file.FileDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -45,18 +45,12 @@ final class AnotherProcess {
 
     /** Runs the process to its end; returns its output, line by line. */
     static List<String> open(Path directory, WriteStrategy strategy) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                AnotherProcess.class.getName(),
-                directory.toString(),
-                strategy.name()));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = JavaCommand.of(AnotherProcess.class)
+                .options("-Xmx64m")
+                .arguments(directory, strategy.name())
+                .builder()
+                .redirectErrorStream(true)
+                .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertTrue(process.waitFor(60, TimeUnit.SECONDS), said);
         assertTrue(process.exitValue() == 0, said);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.raft.log.RecoveryVerdict.OpenLog;
 import dev.steppe.raft.storage.WriteStrategy;
 import dev.steppe.raft.storage.file.DirectoryVerdict;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two processes and one directory. With POSIX locks a process loses its lock by reading the lock file. */
+@StartsProcesses
 final class LostLockTest {
     private static final WriteStrategy ANY = WriteStrategy.POSITIONAL;
 

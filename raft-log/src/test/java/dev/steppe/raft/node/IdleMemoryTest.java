@@ -3,17 +3,17 @@ package dev.steppe.raft.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.raft.api.RaftConfig.Limits;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many groups in one process: each uses memory for what it does, not for the most that its limits allow. */
+@StartsProcesses
 class IdleMemoryTest {
     private static final int MIB = 1 << 20;
 
@@ -21,21 +21,12 @@ class IdleMemoryTest {
     private Path directory;
 
     private long idleBytes(Limits limits) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (!flag.startsWith("-javaagent") && !flag.startsWith("-agentlib")) {
-                command.add(flag);
-            }
-        }
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), IdleServers.class.getName()));
-        command.add(directory.toString());
-        for (int limit : new int[] {
-            limits.segmentBytes(), limits.maxEntryBytes(), limits.inFlightBytes(), limits.proposalQueueBytes()
-        }) {
-            command.add(String.valueOf(limit));
-        }
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = JavaCommand.of(IdleServers.class)
+                .arguments(directory, limits.segmentBytes(), limits.maxEntryBytes())
+                .arguments(limits.inFlightBytes(), limits.proposalQueueBytes())
+                .builder()
+                .redirectErrorStream(true)
+                .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), said);
         String line =

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.storage.file.DirectoryVerdict;
 import dev.steppe.raft.storage.file.FileDirectory;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** New groups from directories of killed processes, and from copies of them. */
+@StartsProcesses
 final class RescuedFilesTest {
     private final AcknowledgedEntries acknowledged = new AcknowledgedEntries();
 

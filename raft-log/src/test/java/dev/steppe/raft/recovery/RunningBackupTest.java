@@ -3,6 +3,7 @@ package dev.steppe.raft.recovery;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.raft.recovery.BackupVerdict.BackedUp;
 import dev.steppe.realdisk.AcknowledgedEntries;
 import dev.steppe.realdisk.RecoveredDirectory;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a process that constantly writes, takes snapshots and reuses its old segments. */
+@StartsProcesses
 final class RunningBackupTest {
     private static final int BACKUP_COUNT = 8;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.waiting.Eventually;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
@@ -63,9 +64,7 @@ final class LatchedFileTest {
         FutureTask<OperatingFault> second = new FutureTask<>(this::faultOfForce);
         Thread later = new Thread(second, "second");
         later.start();
-        while (later.getState() == Thread.State.NEW || later.getState() == Thread.State.RUNNABLE) {
-            Thread.onSpinWait();
-        }
+        Eventually.value(later::getState, state -> state != Thread.State.NEW && state != Thread.State.RUNNABLE);
         ended.countDown();
         assertInstanceOf(OperatingFault.class, first.get());
         assertInstanceOf(OperatingFault.class, second.get());

@@ -2,6 +2,8 @@ package dev.steppe.realdisk.denied;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.realdisk.AcknowledgedEntries;
 import dev.steppe.realdisk.RecoveredDirectory;
 import dev.steppe.realdisk.ServerChild;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server that gets no more descriptors, or too few to begin with ({@code raft-log/FAULTS.md#storage}). */
+@StartsProcesses
 final class DescriptorTest {
     private static final String WHY = "Too many open files";
     private static final int ENOUGH = 400;
@@ -75,8 +78,7 @@ final class DescriptorTest {
     private List<String> classesInOneFile() throws IOException {
         Path jar = folder.resolve("classes.jar");
         StringBuilder path = new StringBuilder(jar.toString());
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "jar").toString(), "cf", jar.toString()));
+        List<String> command = new ArrayList<>(List.of(JavaCommand.tool("jar"), "cf", jar.toString()));
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             if (Files.isDirectory(Path.of(entry))) {
                 command.addAll(List.of("-C", entry, "."));

@@ -2,6 +2,7 @@ package dev.steppe.realdisk.denied;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.realdisk.AcknowledgedEntries;
 import dev.steppe.realdisk.RecoveredDirectory;
 import dev.steppe.realdisk.ServerChild;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ({@code raft-log/FAULTS.md#storage}). Root ignores rights, so its servers run without the capabilities to.
  */
 @Tag("campaign")
+@StartsProcesses
 final class LostRightsTest {
     private static final String WHY = "AccessDeniedException";
     private static final List<String> WITHOUT_OVERRIDE = List.of(

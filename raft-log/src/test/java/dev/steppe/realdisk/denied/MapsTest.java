@@ -1,5 +1,6 @@
 package dev.steppe.realdisk.denied;
 
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.realdisk.AcknowledgedEntries;
 import dev.steppe.realdisk.RecoveredDirectory;
 import dev.steppe.realdisk.ServerChild;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the one that asks next; then it ends by its own rule. Both times nothing may be lost.
  */
 @Tag("campaign")
+@StartsProcesses
 final class MapsTest {
     private static final long STEP_BYTES = 96 << 10;
 

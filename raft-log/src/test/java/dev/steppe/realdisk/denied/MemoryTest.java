@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.realdisk.AcknowledgedEntries;
 import dev.steppe.realdisk.RecoveredDirectory;
 import dev.steppe.realdisk.ServerChild;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * nothing.
  */
 @Tag("campaign")
+@StartsProcesses
 final class MemoryTest {
     private static final int THREADS = 6;
     private static final int LARGE_BYTES = 256 << 10;

@@ -1,5 +1,6 @@
 package dev.steppe.realdisk.denied;
 
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.realdisk.AcknowledgedEntries;
 import dev.steppe.realdisk.LoopDisk;
 import dev.steppe.realdisk.RecoveredDirectory;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ({@code raft-log/FAULTS.md#storage}). What had been written and not forced is then in memory only, and whether a
  * force says so depends on the file system; the record is compared after the memory is gone.
  */
+@StartsProcesses
 final class ReadOnlyDiskTest {
     private static final String[] REASONS = {"Read-only file system", "Input/output error"};
 

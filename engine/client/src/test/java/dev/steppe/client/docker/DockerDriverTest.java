@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskDriverContract;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.processes.StartsProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Real containers, if the property {@code container.engine} names the socket of an engine that has the image
  * {@code localhost/busybox:test}.
  */
+@StartsProcesses
 final class DockerDriverTest {
     private static final String ENGINE = RealEngine.SOCKET;
 

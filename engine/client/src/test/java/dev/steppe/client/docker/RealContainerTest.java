@@ -11,6 +11,7 @@ import dev.steppe.client.driver.Reclaim;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Options and users of containers in a real engine, which may be rootless; see {@link DockerDriverTest}. */
 @Tag("campaign")
+@StartsProcesses
 final class RealContainerTest {
     private static final long TIMEOUT_MS = 60_000;
 

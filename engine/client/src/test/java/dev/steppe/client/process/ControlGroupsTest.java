@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskStats;
+import dev.steppe.processes.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is written into the files of control groups, in a copy of the kernel's tree. */
+@StartsProcesses
 final class ControlGroupsTest {
     private static final TaskLimits LIMITS = new TaskLimits(500, 250, List.of(2, 3), 64 << 20, 128 << 20);
 

@@ -17,6 +17,7 @@ import dev.steppe.client.driver.TaskExit;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a task of {@code exec} sees and may do, with real processes. */
+@StartsProcesses
 final class IsolationTest {
     @TempDir
     private Path machine;

@@ -17,6 +17,7 @@ import dev.steppe.client.driver.TaskExit;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The drivers for plain processes, with real ones. */
+@StartsProcesses
 final class ProcessDriverTest {
     @TempDir
     private Path scratch;

@@ -3,10 +3,12 @@ package dev.steppe.client.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.steppe.processes.StartsProcesses;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A command that people run beside a task. */
+@StartsProcesses
 final class ProcessExecSessionTest {
     /** On a busy machine, the terminal may be created seconds after the process. */
     @Test

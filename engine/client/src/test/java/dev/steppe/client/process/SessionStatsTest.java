@@ -3,10 +3,12 @@ package dev.steppe.client.process;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.driver.TaskStats;
+import dev.steppe.processes.StartsProcesses;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 /** What a task uses, without control groups. */
+@StartsProcesses
 final class SessionStatsTest {
     @Test
     void countsTheTimeOfChildrenThatHaveEnded() throws Exception {

@@ -15,6 +15,7 @@ import dev.steppe.client.driver.TaskExit;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The supervisor of tasks, as drivers see it. */
+@StartsProcesses
 final class SupervisorTest {
     private static final String AWAIT_GO = "until [ -e go ]; do sleep 0.02; done; ";
 

@@ -13,6 +13,7 @@ import dev.steppe.client.driver.TaskExit;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Guests of one sector in software emulation, and what the driver refuses. */
+@StartsProcesses
 final class QemuDriverTest {
     /** Makes the path of the monitor too long for the address of a socket. */
     private static final String TASK = "guest".repeat(20);
