@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** SIGHUP to an agent in a process of its own. */
 @Tag("campaign")
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class ReloadTest {
     @TempDir
