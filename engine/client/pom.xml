@@ -41,6 +41,11 @@
       <artifactId>netty-codec-http</artifactId>
     </dependency>
     <dependency>
+      <!-- Named here so that users get the version that matches jackson-databind, not the older one of Vert.x. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>
