@@ -1,14 +1,15 @@
 package dev.steppe.place;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.jobspec.FailureWriter;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.PlacementFailure;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.place.world.World;
-import java.util.List;
 
 /**
  * Failed groups and deployments in the JSON format of {@code steppe place}; see {@code engine/docs/measure/place.md}.
@@ -22,7 +23,10 @@ final class FailureDocument {
 
     void failure(ObjectNode node, GroupFailure failure) {
         JobVersion current = world.current(world.evaluation().job());
-        FailureWriter.write(node, failure, current == null ? null : current.spec());
+        PlacementFailure fields = PlacementFailure.of(failure, current == null ? null : current.spec(), null);
+        node.setAll((ObjectNode) ApiJson.tree(fields));
+        JsonNode last = node.remove("CoalescedFailures");
+        node.put("AllocationTime", 0).set("CoalescedFailures", last);
     }
 
     void deployment(ObjectNode node, Deployment deployment) {
@@ -37,7 +41,10 @@ final class FailureDocument {
         node.put("JobCreateIndex", deployment.version().jobCreateIndex());
         node.put("IsMultiregion", current != null && current.spec().multiregion() != null);
         ObjectNode groups = node.putObject("TaskGroups");
-        deployment.groups().forEach(group -> group(groups.putObject(group.group()), group));
+        for (Deployment.GroupState group : deployment.groups()) {
+            String deadline = Times.text(group.requireProgressByMs());
+            groups.set(group.group(), ApiJson.tree(ApiDeployment.Group.of(group, deadline, world.ids()::text)));
+        }
         node.put("Status", deployment.status().text());
         node.put("StatusDescription", deployment.description());
         node.put("EvalPriority", world.evaluation().priority());
@@ -45,21 +52,5 @@ final class FailureDocument {
         node.put("ModifyIndex", deployment.modifyIndex());
         node.put("CreateTime", world.nowMs() * Times.NANOS_PER_MILLI);
         node.put("ModifyTime", world.nowMs() * Times.NANOS_PER_MILLI);
-    }
-
-    private void group(ObjectNode node, Deployment.GroupState group) {
-        node.put("AutoRevert", group.autoRevert());
-        node.put("AutoPromote", group.canaries().autoPromote());
-        node.put("ProgressDeadline", group.progressDeadlineMs() * Times.NANOS_PER_MILLI);
-        node.put("RequireProgressBy", Times.text(group.requireProgressByMs()));
-        node.put("Promoted", group.canaries().promoted());
-        ArrayNode placed = node.putArray("PlacedCanaries");
-        List.copyOf(group.canaries().placed())
-                .forEach(id -> placed.add(world.ids().text(id)));
-        node.put("DesiredCanaries", group.canaries().desiredCount());
-        node.put("DesiredTotal", group.desiredTotal());
-        node.put("PlacedAllocs", group.placedCount());
-        node.put("HealthyAllocs", group.healthyCount());
-        node.put("UnhealthyAllocs", group.unhealthyCount());
     }
 }

@@ -1,6 +1,8 @@
 package dev.steppe.agent.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiJson;
 import java.util.List;
 
 /**
@@ -27,12 +29,16 @@ public record ChangeEnding(Outcome outcome, JsonNode evaluation, List<RegionDepl
      * The deployment of one region.
      *
      * @param region empty if the job names no regions
-     * @param deployment a missing node if the region has none of this version
+     * @param json the deployment as received; a missing node if the region has none of this version
      */
-    public record RegionDeployment(String region, JsonNode deployment) {
+    public record RegionDeployment(String region, JsonNode json) {
+        public ApiDeployment deployment() {
+            return ApiJson.read(json, ApiDeployment.class);
+        }
+
         /** The status; {@code none} if there is no deployment. */
         public String status() {
-            return deployment.path("Status").asText("none");
+            return json.isMissingNode() ? "none" : deployment().status();
         }
 
         boolean isEnded() {

@@ -2,6 +2,9 @@ package dev.steppe.agent.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiEvaluation;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient.Reply;
 import dev.steppe.agent.remote.ChangeEnding.Outcome;
 import dev.steppe.agent.remote.ChangeEnding.RegionDeployment;
@@ -42,7 +45,7 @@ public final class ChangeFollower {
     public JsonNode evaluation(String id) throws OperatingFault, InterruptedException {
         String path = "/v1/evaluation/" + AgentClient.encoded(id);
         Reply reply = agent.poll(path, 0, 0);
-        while (reply.json().path("Status").asText().equals("pending")) {
+        while (ApiJson.read(reply.json(), ApiEvaluation.class).stub().status().equals("pending")) {
             show("evaluation " + id + " is pending");
             reply = agent.poll(path, reply.index(), AgentClient.POLL_MAX_MS);
         }
@@ -51,18 +54,18 @@ public final class ChangeFollower {
 
     /** Follows an evaluation, and the deployment that it belongs to. */
     public ChangeEnding change(String evaluationId) throws OperatingFault, InterruptedException {
-        JsonNode evaluation = evaluation(evaluationId);
-        String status = evaluation.path("Status").asText();
-        String deployment = evaluation.path("DeploymentID").asText();
+        JsonNode json = evaluation(evaluationId);
+        ApiEvaluation evaluation = ApiJson.read(json, ApiEvaluation.class);
+        String status = evaluation.stub().status();
+        String deployment = evaluation.stub().deploymentId();
         if (!deployment.isEmpty()) {
             RegionDeployment ended = new RegionDeployment("", deployment(deployment));
-            return new ChangeEnding(outcome(List.of(ended)), evaluation, List.of(ended));
+            return new ChangeEnding(outcome(List.of(ended)), json, List.of(ended));
         }
-        boolean isUnplaced =
-                status.equals("blocked") || !evaluation.path("FailedTGAllocs").isEmpty();
+        boolean isUnplaced = status.equals("blocked") || !evaluation.failures().isEmpty();
         Outcome outcome =
                 isUnplaced ? Outcome.UNPLACED : status.equals("complete") ? Outcome.SUCCESSFUL : Outcome.FAILED;
-        return new ChangeEnding(outcome, evaluation, List.of());
+        return new ChangeEnding(outcome, json, List.of());
     }
 
     /** Follows a deployment of a single region to its end, and returns it. */
@@ -70,21 +73,19 @@ public final class ChangeFollower {
         String path = "/v1/deployment/" + AgentClient.encoded(id);
         Reply reply = agent.poll(path, 0, 0);
         while (!new RegionDeployment("", reply.json()).isEnded()) {
-            show("deployment " + id + ": " + describe(reply.json()));
+            show("deployment " + id + ": " + describe(new RegionDeployment("", reply.json())));
             reply = agent.poll(path, reply.index(), AgentClient.POLL_MAX_MS);
         }
         return reply.json();
     }
 
-    private static String describe(JsonNode deployment) {
+    private static String describe(RegionDeployment row) {
         List<String> groups = new ArrayList<>();
-        deployment
-                .path("TaskGroups")
-                .properties()
-                .forEach(group -> groups.add(group.getKey() + " "
-                        + group.getValue().path("HealthyAllocs").asInt() + " of "
-                        + group.getValue().path("DesiredTotal").asInt() + " healthy"));
-        return deployment.path("Status").asText("none") + (groups.isEmpty() ? "" : ", " + String.join(", ", groups));
+        row.deployment()
+                .taskGroups()
+                .forEach((name, group) ->
+                        groups.add(name + " " + group.healthyAllocs() + " of " + group.desiredTotal() + " healthy"));
+        return row.status() + (groups.isEmpty() ? "" : ", " + String.join(", ", groups));
     }
 
     /** Follows the rollout of a job's version over its regions. A version has the same number in all of them. */
@@ -102,9 +103,8 @@ public final class ChangeFollower {
                 rows.add(new RegionDeployment(
                         regions.get(i), ofVersion(replies.get(i).json(), version)));
             }
-            String line = rows.stream()
-                    .map(row -> row.region() + " " + describe(row.deployment()))
-                    .collect(Collectors.joining("; "));
+            String line =
+                    rows.stream().map(row -> row.region() + " " + describe(row)).collect(Collectors.joining("; "));
             quietReads = line.equals(shown) ? quietReads + 1 : 0;
             show(line);
             int awaited = awaited(rows, quietReads >= QUIET_READS);
@@ -137,7 +137,7 @@ public final class ChangeFollower {
 
     private static JsonNode ofVersion(JsonNode deployments, long version) {
         for (JsonNode row : deployments) {
-            if (row.path("JobVersion").asLong() == version) {
+            if (ApiJson.read(row, ApiDeployment.class).jobVersion() == version) {
                 return row;
             }
         }

@@ -1,6 +1,9 @@
 package dev.steppe.agent.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.base.OperatingFault;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +37,8 @@ public final class RowLookup {
     /** The whole row whose id begins with {@code digits}. */
     public JsonNode row(Kind kind, String digits) throws OperatingFault, InterruptedException {
         String name = kind.name().toLowerCase(Locale.ROOT);
-        List<String> ids = new ArrayList<>();
-        if (!digits.isEmpty()) {
-            agent.read("/v1/" + name + "s?prefix=" + AgentClient.encoded(digits))
-                    .forEach(row -> ids.add(row.path("ID").asText()));
-        }
+        List<String> ids =
+                digits.isEmpty() ? List.of() : ids("/v1/" + name + "s?prefix=" + AgentClient.encoded(digits));
         if (ids.isEmpty()) {
             throw new OperatingFault("no " + name + " has an id that begins with \"" + digits + "\": steppe "
                     + kind.listing + " lists them");
@@ -51,14 +51,13 @@ public final class RowLookup {
     }
 
     /** The deployment whose id begins with {@code digits}, which must not have ended. */
-    public JsonNode openDeployment(String digits) throws OperatingFault, InterruptedException {
-        JsonNode row = row(Kind.DEPLOYMENT, digits);
-        if (new ChangeEnding.RegionDeployment("", row).isEnded()) {
-            throw new OperatingFault(
-                    "deployment " + digits + " has ended (" + row.path("Status").asText()
-                            + "), and nothing can be decided about it: steppe deployment status lists the others");
+    public ApiDeployment openDeployment(String digits) throws OperatingFault, InterruptedException {
+        ChangeEnding.RegionDeployment row = new ChangeEnding.RegionDeployment("", row(Kind.DEPLOYMENT, digits));
+        if (row.isEnded()) {
+            throw new OperatingFault("deployment " + digits + " has ended (" + row.status()
+                    + "), and nothing can be decided about it: steppe deployment status lists the others");
         }
-        return row;
+        return row.deployment();
     }
 
     /** The registered volume whose id begins with {@code start}. */
@@ -79,16 +78,26 @@ public final class RowLookup {
     }
 
     /** The job with exactly this id. */
-    public JsonNode job(String id) throws OperatingFault, InterruptedException {
+    public ApiJob.Outline job(String id) throws OperatingFault, InterruptedException {
+        return ApiJson.read(wholeJob(id), ApiJob.Outline.class);
+    }
+
+    /** The same as it was received. */
+    public JsonNode wholeJob(String id) throws OperatingFault, InterruptedException {
         JsonNode job = agent.find("/v1/job/" + AgentClient.encoded(id));
         if (job != null) {
             return job;
         }
-        List<String> similar = new ArrayList<>();
-        agent.read("/v1/jobs?per_page=" + SHOWN_MAX + "&prefix=" + AgentClient.encoded(id))
-                .forEach(row -> similar.add(row.path("ID").asText()));
+        List<String> similar = ids("/v1/jobs?per_page=" + SHOWN_MAX + "&prefix=" + AgentClient.encoded(id));
         throw new OperatingFault("there is no job \"" + id + "\" in this region and namespace: "
                 + (similar.isEmpty() ? "steppe job status lists the jobs" : "did you mean " + some(similar) + "?"));
+    }
+
+    private List<String> ids(String listPath) throws OperatingFault, InterruptedException {
+        return agent.read(listPath)
+                .valueStream()
+                .map(row -> row.path("ID").asText())
+                .toList();
     }
 
     private static String some(List<String> ids) {

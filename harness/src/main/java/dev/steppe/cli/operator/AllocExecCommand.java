@@ -1,6 +1,6 @@
 package dev.steppe.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RemoteCommandSession;
 import dev.steppe.base.OperatingFault;
@@ -29,8 +29,8 @@ final class AllocExecCommand extends InteractiveCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
-        JsonNode row = task.allocation(agent, allocation);
-        String id = row.path("ID").asText();
+        ApiAllocation row = task.allocation(agent, allocation);
+        String id = row.summary().id();
         return run(agent, id, task.of(row), RemoteCommandSession.execRoute(id, words));
     }
 }

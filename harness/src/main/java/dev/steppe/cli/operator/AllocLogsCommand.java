@@ -3,6 +3,7 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Range;
@@ -55,8 +56,8 @@ final class AllocLogsCommand extends RemoteCommand {
         if (isFollowed && output().isJson()) {
             throw misused("-f has no end, and --json prints one document: choose one of them");
         }
-        JsonNode row = task.allocation(agent, allocation);
-        String id = row.path("ID").asText();
+        ApiAllocation row = task.allocation(agent, allocation);
+        String id = row.summary().id();
         String name = task.of(row);
         String path = "/v1/client/fs/logs/" + id + "?task=" + AgentClient.encoded(name) + "&type="
                 + (isError ? "stderr" : "stdout");

@@ -1,11 +1,18 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.AllocatedResources;
+import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiTaskState;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -19,42 +26,32 @@ final class AllocStatusCommand extends RemoteCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        JsonNode row = new RowLookup(agent).row(RowLookup.Kind.ALLOCATION, allocation);
-        print(root -> root.set("allocation", row), text -> {
-            text.line("allocation " + id(row.path("ID").asText()) + ": "
-                    + row.path("ClientStatus").asText());
-            text.line(row.path("Name").asText() + ", version "
-                    + row.at("/Job/Version").asText() + ", on node "
-                    + id(row.path("NodeID").asText()) + " ("
-                    + row.path("NodeName").asText() + ")");
-            String description = row.path("DesiredDescription").asText();
-            if (!description.isEmpty()) {
-                text.line(description);
+        JsonNode json = new RowLookup(agent).row(RowLookup.Kind.ALLOCATION, allocation);
+        print(root -> root.set("allocation", json), text -> {
+            ApiAllocation whole = ApiJson.read(json, ApiAllocation.class);
+            ApiAllocation.Summary row = whole.summary();
+            text.line("allocation " + id(row.id()) + ": " + row.clientStatus());
+            text.line(row.name() + ", version "
+                    + ApiJson.read(whole.job(), ApiJob.class).version() + ", on node " + id(row.nodeId()) + " ("
+                    + row.nodeName() + ")");
+            if (!row.desiredDescription().isEmpty()) {
+                text.line(row.desiredDescription());
             }
-            for (JsonNode port : row.at("/AllocatedResources/Shared/Ports")) {
-                text.line("port " + port.path("Label").asText() + ": "
-                        + port.path("HostIP").asText() + ":"
-                        + port.path("Value").asText());
+            for (AllocatedResources.Port port :
+                    whole.allocatedResources().shared().ports()) {
+                text.line("port " + port.label() + ": " + port.hostIp() + ":" + port.value());
             }
-            tasks(row.path("TaskStates"), text);
+            tasks(Objects.requireNonNullElse(row.taskStates(), Map.of()), text);
         });
         return 0;
     }
 
-    private static void tasks(JsonNode tasks, ReportText text) {
+    private static void tasks(Map<String, ApiTaskState> tasks, ReportText text) {
         List<List<String>> rows = new ArrayList<>();
         List<List<String>> events = new ArrayList<>();
-        tasks.properties().forEach(task -> {
-            JsonNode state = task.getValue();
-            rows.add(List.of(
-                    task.getKey(),
-                    state.path("State").asText() + (state.path("Failed").asBoolean() ? " (failed)" : ""),
-                    state.path("Restarts").asText()));
-            state.path("Events")
-                    .forEach(event -> events.add(List.of(
-                            task.getKey(),
-                            event.path("Type").asText(),
-                            event.path("DisplayMessage").asText())));
+        tasks.forEach((name, task) -> {
+            rows.add(List.of(name, task.state() + (task.failed() ? " (failed)" : ""), Long.toString(task.restarts())));
+            task.events().forEach(event -> events.add(List.of(name, event.type(), event.displayMessage())));
         });
         if (!rows.isEmpty()) {
             text.line("");

@@ -2,6 +2,8 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
@@ -18,11 +20,12 @@ final class AllocStopCommand extends ChangeCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        String id = new RowLookup(agent)
-                .row(RowLookup.Kind.ALLOCATION, allocation)
-                .path("ID")
-                .asText();
+        JsonNode row = new RowLookup(agent).row(RowLookup.Kind.ALLOCATION, allocation);
+        String id = ApiJson.read(row, ApiAllocation.Summary.class).id();
         JsonNode written = agent.put("/v1/allocation/" + id + "/stop", JsonNodeFactory.instance.objectNode());
-        return followEvaluation(agent, written.path("EvalID").asText(), "allocation " + id(id) + " stopped");
+        return followEvaluation(
+                agent,
+                ApiJson.read(written, ApiAllocation.Stopped.class).evalId(),
+                "allocation " + id(id) + " stopped");
     }
 }

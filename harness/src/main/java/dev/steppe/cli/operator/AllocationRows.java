@@ -1,7 +1,9 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
+import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -13,16 +15,21 @@ final class AllocationRows {
 
     /** In the order of the list; {@code id} shortens ids. */
     static List<List<String>> of(JsonNode allocations, UnaryOperator<String> id) {
-        List<List<String>> rows = new ArrayList<>();
-        allocations.forEach(row -> rows.add(List.of(
-                id.apply(row.path("ID").asText()),
-                id.apply(row.path("NodeID").asText()),
-                row.path("Name").asText(),
-                row.has("JobVersion")
-                        ? row.path("JobVersion").asText()
-                        : row.at("/Job/Version").asText(),
-                row.path("DesiredStatus").asText(),
-                row.path("ClientStatus").asText())));
-        return rows;
+        return allocations.valueStream().map(json -> row(json, id)).toList();
+    }
+
+    private static List<String> row(JsonNode json, UnaryOperator<String> id) {
+        ApiAllocation.Stub stub = ApiJson.read(json, ApiAllocation.Stub.class);
+        ApiAllocation.Summary row = stub.summary();
+        // A node lists whole allocations, which have the version in their job.
+        long version =
+                json.has("Job") ? ApiJson.read(json.get("Job"), ApiJob.class).version() : stub.jobVersion();
+        return List.of(
+                id.apply(row.id()),
+                id.apply(row.nodeId()),
+                row.name(),
+                Long.toString(version),
+                row.desiredStatus(),
+                row.clientStatus());
     }
 }

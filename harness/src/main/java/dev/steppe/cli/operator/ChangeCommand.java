@@ -2,6 +2,10 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiEvaluation;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.PlacementFailure;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.ChangeEnding;
 import dev.steppe.agent.remote.ChangeEnding.Outcome;
@@ -10,9 +14,9 @@ import dev.steppe.agent.remote.ChangeFollower;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** A command that changes a job, and follows the change until it has ended unless {@code --detach} was given. */
@@ -30,17 +34,15 @@ abstract class ChangeCommand extends RemoteCommand {
      * @param evaluationId as the agent answered; empty if the job waits for its time, or for its turn
      */
     int follow(AgentClient agent, String jobId, String evaluationId) throws OperatingFault, InterruptedException {
-        JsonNode job = new RowLookup(agent).job(jobId);
-        List<String> regions = new ArrayList<>();
-        job.at("/Multiregion/Regions")
-                .forEach(one -> regions.add(one.path("Name").asText()));
+        ApiJob.Outline job = new RowLookup(agent).job(jobId);
+        List<String> regions = job.regionNames();
         if (isDetached || (evaluationId.isEmpty() && regions.isEmpty())) {
             return accepted(jobId, job, evaluationId);
         }
         ChangeFollower follower = new ChangeFollower(agent, output()::progress);
         ChangeEnding ending = regions.isEmpty()
                 ? follower.change(evaluationId)
-                : follower.rollout(jobId, job.path("Version").asLong(), regions);
+                : follower.rollout(jobId, job.state().version(), regions);
         String outcome = ending.outcome().name().toLowerCase(Locale.ROOT);
         print(
                 root -> {
@@ -51,41 +53,41 @@ abstract class ChangeCommand extends RemoteCommand {
                                     .addObject()
                                     .put(
                                             "region",
-                                            one.region().isEmpty()
-                                                    ? job.path("Region").asText()
-                                                    : one.region())
-                                    .set("deployment", one.deployment().isMissingNode() ? null : one.deployment()));
+                                            one.region().isEmpty() ? job.state().region() : one.region())
+                                    .set("deployment", one.json().isMissingNode() ? null : one.json()));
                 },
                 text -> {
-                    text.line(
-                            "job " + jobId + ", version " + job.path("Version").asLong() + ": " + outcome);
+                    text.line("job " + jobId + ", version " + job.state().version() + ": " + outcome);
                     new DeploymentTable(ending.deployments()).print(text);
                     ending.deployments().stream()
                             .filter(one -> !one.status().equals("successful"))
                             .forEach(one -> text.line(reason(one)));
-                    PlacementFailures.print(ending.evaluation().path("FailedTGAllocs"), text);
+                    PlacementFailures.print(
+                            ApiJson.read(ending.evaluation(), ApiEvaluation.class)
+                                    .failures(),
+                            text);
                 });
         return exitCode(ending.outcome());
     }
 
     private static String reason(RegionDeployment one) {
-        String description = one.deployment().path("StatusDescription").asText();
+        String description = one.deployment().statusDescription();
         return (one.region().isEmpty() ? "" : one.region() + ": ")
                 + (description.isEmpty() ? "deployment " + one.status() : description);
     }
 
-    private int accepted(String jobId, JsonNode job, String evaluationId) {
+    private int accepted(String jobId, ApiJob.Outline job, String evaluationId) {
         print(
                 root -> head(root, jobId, job, evaluationId, "accepted"),
                 text -> text.line("job " + jobId + ", version "
-                        + job.path("Version").asLong() + ": accepted"
+                        + job.state().version() + ": accepted"
                         + (evaluationId.isEmpty() ? "" : ", evaluation " + id(evaluationId))));
         return 0;
     }
 
-    private static void head(ObjectNode root, String jobId, JsonNode job, String evaluationId, String outcome) {
+    private static void head(ObjectNode root, String jobId, ApiJob.Outline job, String evaluationId, String outcome) {
         root.put("jobId", jobId);
-        root.put("version", job.path("Version").asLong());
+        root.put("version", job.state().version());
         root.put("evaluationId", evaluationId);
         root.put("outcome", outcome);
     }
@@ -93,25 +95,22 @@ abstract class ChangeCommand extends RemoteCommand {
     /** Waits until an evaluation has ended that only stops or moves allocations. Prints {@code done}. */
     int followEvaluation(AgentClient agent, String evaluationId, String done)
             throws OperatingFault, InterruptedException {
-        JsonNode evaluation = isDetached || evaluationId.isEmpty()
+        JsonNode json = isDetached || evaluationId.isEmpty()
                 ? null
                 : new ChangeFollower(agent, output()::progress).evaluation(evaluationId);
-        String status =
-                evaluation == null ? "accepted" : evaluation.path("Status").asText();
-        boolean isPlaced =
-                evaluation == null || evaluation.path("FailedTGAllocs").isEmpty();
+        ApiEvaluation evaluation = json == null ? null : ApiJson.read(json, ApiEvaluation.class);
+        String status = evaluation == null ? "accepted" : evaluation.stub().status();
+        Map<String, PlacementFailure> failures = evaluation == null ? Map.of() : evaluation.failures();
         print(
                 root -> root.put("evaluationId", evaluationId)
                         .put("status", status)
-                        .set("evaluation", evaluation),
+                        .set("evaluation", json),
                 text -> {
                     text.line(done + (evaluation == null ? ": accepted" : ""));
-                    if (evaluation != null) {
-                        PlacementFailures.print(evaluation.path("FailedTGAllocs"), text);
-                    }
+                    PlacementFailures.print(failures, text);
                 });
         boolean isDone = List.of("accepted", "complete", "blocked").contains(status);
-        return !isPlaced ? UNPLACED_EXIT_CODE : isDone ? 0 : Console.ERROR_EXIT_CODE;
+        return !failures.isEmpty() ? UNPLACED_EXIT_CODE : isDone ? 0 : Console.ERROR_EXIT_CODE;
     }
 
     private static int exitCode(Outcome outcome) {

@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
@@ -21,9 +23,12 @@ final class DeploymentPromoteCommand extends ChangeCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        JsonNode row = new RowLookup(agent).openDeployment(deployment);
-        String id = row.path("ID").asText();
+        ApiDeployment row = new RowLookup(agent).openDeployment(deployment);
+        String id = row.id();
         JsonNode written = agent.put("/v1/deployment/promote/" + id, groups.body(id));
-        return follow(agent, row.path("JobID").asText(), written.path("EvalID").asText());
+        return follow(
+                agent,
+                row.jobId(),
+                ApiJson.read(written, ApiDeployment.Changed.class).evalId());
     }
 }

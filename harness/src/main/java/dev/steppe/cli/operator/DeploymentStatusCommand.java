@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.ChangeEnding.RegionDeployment;
 import dev.steppe.agent.remote.RowLookup;
@@ -24,26 +26,28 @@ final class DeploymentStatusCommand extends RemoteCommand {
             list(agent.read("/v1/deployments"));
             return 0;
         }
-        JsonNode row = new RowLookup(agent).row(RowLookup.Kind.DEPLOYMENT, deployment);
-        print(root -> root.set("deployment", row), text -> {
-            text.line("deployment " + id(row.path("ID").asText()) + " of job "
-                    + row.path("JobID").asText() + ", version "
-                    + row.path("JobVersion").asText() + ": "
-                    + row.path("Status").asText());
-            text.line(row.path("StatusDescription").asText());
-            new DeploymentTable(List.of(new RegionDeployment("", row))).print(text);
+        JsonNode json = new RowLookup(agent).row(RowLookup.Kind.DEPLOYMENT, deployment);
+        ApiDeployment row = ApiJson.read(json, ApiDeployment.class);
+        print(root -> root.set("deployment", json), text -> {
+            text.line("deployment " + id(row.id()) + " of job "
+                    + row.jobId() + ", version "
+                    + row.jobVersion() + ": "
+                    + row.status());
+            text.line(row.statusDescription());
+            new DeploymentTable(List.of(new RegionDeployment("", json))).print(text);
         });
         return 0;
     }
 
     private void list(JsonNode deployments) {
         List<List<String>> rows = new ArrayList<>();
-        deployments.forEach(row -> rows.add(List.of(
-                id(row.path("ID").asText()),
-                row.path("JobID").asText(),
-                row.path("JobVersion").asText(),
-                row.path("Status").asText(),
-                row.path("StatusDescription").asText())));
+        ApiJson.readList(deployments, ApiDeployment.class)
+                .forEach(row -> rows.add(List.of(
+                        id(row.id()),
+                        row.jobId(),
+                        Long.toString(row.jobVersion()),
+                        row.status(),
+                        row.statusDescription())));
         print(
                 root -> root.set("deployments", deployments),
                 text -> text.table(List.of("DEPLOYMENT", "JOB", "VERSION", "STATUS", "DESCRIPTION"), rows));

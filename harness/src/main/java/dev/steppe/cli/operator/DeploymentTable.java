@@ -1,9 +1,10 @@
 package dev.steppe.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiDeployment;
 import dev.steppe.agent.remote.ChangeEnding.RegionDeployment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Deployments as a table, with a row for each group. The region is a column if there are several. */
 final class DeploymentTable {
@@ -22,30 +23,28 @@ final class DeploymentTable {
         List<String> headings = new ArrayList<>(hasRegions ? List.of("REGION", "VERSION", "STATUS") : List.of());
         headings.addAll(List.of("GROUP", "DESIRED", "PLACED", "HEALTHY", "UNHEALTHY"));
         List<List<String>> rows = new ArrayList<>();
-        for (RegionDeployment one : deployments) {
-            List<String> region = hasRegions
-                    ? List.of(one.region(), one.deployment().path("JobVersion").asText("-"), one.status())
-                    : List.of();
-            one.deployment().path("TaskGroups").properties().forEach(group -> {
-                List<String> row = new ArrayList<>(region);
-                row.add(group.getKey());
-                counts(group.getValue()).forEach(row::add);
-                rows.add(row);
-            });
-            if (hasRegions && one.deployment().path("TaskGroups").isEmpty()) {
-                List<String> row = new ArrayList<>(region);
-                row.addAll(List.of("-", "-", "-", "-", "-"));
-                rows.add(row);
+        for (RegionDeployment part : deployments) {
+            ApiDeployment deployment = part.deployment();
+            String version = part.json().isMissingNode() ? "-" : Long.toString(deployment.jobVersion());
+            List<String> region = hasRegions ? List.of(part.region(), version, part.status()) : List.of();
+            deployment
+                    .taskGroups()
+                    .forEach((name, group) -> rows.add(row(
+                            region,
+                            name,
+                            group.desiredTotal(),
+                            group.placedAllocs(),
+                            group.healthyAllocs(),
+                            group.unhealthyAllocs())));
+            if (hasRegions && deployment.taskGroups().isEmpty()) {
+                rows.add(row(region, "-", "-", "-", "-", "-"));
             }
         }
         text.table(headings, rows);
     }
 
-    private static List<String> counts(JsonNode group) {
-        return List.of(
-                group.path("DesiredTotal").asText(),
-                group.path("PlacedAllocs").asText(),
-                group.path("HealthyAllocs").asText(),
-                group.path("UnhealthyAllocs").asText());
+    private static List<String> row(List<String> region, Object... cells) {
+        return Stream.concat(region.stream(), Stream.of(cells).map(String::valueOf))
+                .toList();
     }
 }

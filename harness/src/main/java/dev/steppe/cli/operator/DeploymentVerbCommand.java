@@ -3,6 +3,8 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
@@ -31,10 +33,10 @@ abstract class DeploymentVerbCommand extends RemoteCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        String id = new RowLookup(agent).openDeployment(deployment).path("ID").asText();
+        String id = new RowLookup(agent).openDeployment(deployment).id();
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("DeploymentID", id);
         JsonNode written = agent.put("/v1/deployment/" + path + "/" + id, body.put("Pause", done.equals("paused")));
-        String evaluationId = written.path("EvalID").asText();
+        String evaluationId = ApiJson.read(written, ApiDeployment.Changed.class).evalId();
         print(
                 root -> root.put("deploymentId", id).put("evaluationId", evaluationId),
                 text -> text.line("deployment " + id(id) + " " + done));

@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiEvaluation;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
@@ -17,27 +19,26 @@ final class EvalStatusCommand extends RemoteCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        JsonNode row = new RowLookup(agent).row(RowLookup.Kind.EVALUATION, evaluation);
-        JsonNode allocations = agent.read("/v1/evaluation/" + row.path("ID").asText() + "/allocations");
+        JsonNode json = new RowLookup(agent).row(RowLookup.Kind.EVALUATION, evaluation);
+        ApiEvaluation whole = ApiJson.read(json, ApiEvaluation.class);
+        ApiEvaluation.Stub row = whole.stub();
+        JsonNode allocations = agent.read("/v1/evaluation/" + row.id() + "/allocations");
         print(
                 root -> {
-                    root.set("evaluation", row);
+                    root.set("evaluation", json);
                     root.set("allocations", allocations);
                 },
                 text -> {
-                    text.line("evaluation " + id(row.path("ID").asText()) + " of job "
-                            + row.path("JobID").asText() + ": "
-                            + row.path("Status").asText());
-                    text.line("priority " + row.path("Priority").asText() + ", caused by "
-                            + row.path("TriggeredBy").asText());
-                    if (!row.path("StatusDescription").asText().isEmpty()) {
-                        text.line(row.path("StatusDescription").asText());
+                    text.line("evaluation " + id(row.id()) + " of job " + row.jobId() + ": " + row.status());
+                    text.line("priority " + row.priority() + ", caused by " + row.triggeredBy());
+                    if (!row.statusDescription().isEmpty()) {
+                        text.line(row.statusDescription());
                     }
                     if (!allocations.isEmpty()) {
                         text.line("");
                         text.table(AllocationRows.HEADINGS, AllocationRows.of(allocations, this::id));
                     }
-                    PlacementFailures.print(row.path("FailedTGAllocs"), text);
+                    PlacementFailures.print(whole.failures(), text);
                 });
         return 0;
     }

@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
@@ -47,43 +49,39 @@ final class JobActionCommand extends InteractiveCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
-        String path = "/v1/job/"
-                + AgentClient.encoded(new RowLookup(agent).job(job).path("ID").asText());
-        List<JsonNode> running = new ArrayList<>();
-        for (JsonNode row : agent.read(path + "/allocations")) {
-            if (row.path("ClientStatus").asText().equals("running")
-                    && row.path("ID").asText().startsWith(allocation)) {
+        String path =
+                "/v1/job/" + AgentClient.encoded(new RowLookup(agent).job(job).id());
+        List<ApiAllocation.Summary> running = new ArrayList<>();
+        for (ApiAllocation.Summary row :
+                ApiJson.readList(agent.read(path + "/allocations"), ApiAllocation.Summary.class)) {
+            if (row.clientStatus().equals("running") && row.id().startsWith(allocation)) {
                 running.add(row);
             }
         }
         boolean isChosen = !allocation.isEmpty() && running.size() == 1;
-        JsonNode action = action(
-                agent.read(path + "/actions"),
-                group.isEmpty() && isChosen ? running.get(0).path("TaskGroup").asText() : group);
-        running.removeIf(row -> !row.path("TaskGroup").equals(action.path("TaskGroupName")));
+        ApiJob.Action action = action(
+                ApiJson.readList(agent.read(path + "/actions"), ApiJob.Action.class),
+                group.isEmpty() && isChosen ? running.get(0).taskGroup() : group);
+        running.removeIf(row -> !row.taskGroup().equals(action.taskGroupName()));
         if (running.isEmpty()) {
             throw new OperatingFault("no allocation" + (allocation.isEmpty() ? "" : " " + allocation) + " of the group "
-                    + action.path("TaskGroupName").asText() + " runs: see steppe job status " + job);
+                    + action.taskGroupName() + " runs: see steppe job status " + job);
         }
         if (!allocation.isEmpty() && running.size() > 1) {
             throw new OperatingFault("several allocations begin with " + allocation + ": write more digits");
         }
-        String id = running.get(0).path("ID").asText();
-        String taskName = action.path("TaskName").asText();
+        String id = running.get(0).id();
+        String taskName = action.taskName();
         String route = path + "/action?action=" + AgentClient.encoded(name) + "&allocID=" + id;
         return run(agent, id, taskName, route);
     }
 
     /** The only action with the name in {@code wantedGroup}, or in the job if that is empty. */
-    private JsonNode action(JsonNode actions, String wantedGroup) throws OperatingFault {
-        List<JsonNode> all = new ArrayList<>();
-        actions.forEach(all::add);
-        List<JsonNode> named = all.stream()
-                .filter(action -> action.path("Name").asText().equals(name))
-                .filter(action -> wantedGroup.isEmpty()
-                        || wantedGroup.equals(action.path("TaskGroupName").asText()))
-                .filter(action ->
-                        task.isEmpty() || task.equals(action.path("TaskName").asText()))
+    private ApiJob.Action action(List<ApiJob.Action> all, String wantedGroup) throws OperatingFault {
+        List<ApiJob.Action> named = all.stream()
+                .filter(action -> action.name().equals(name))
+                .filter(action -> wantedGroup.isEmpty() || wantedGroup.equals(action.taskGroupName()))
+                .filter(action -> task.isEmpty() || task.equals(action.taskName()))
                 .toList();
         if (named.size() == 1) {
             return named.get(0);
@@ -94,11 +92,9 @@ final class JobActionCommand extends InteractiveCommand {
                         : "job " + job + " has " + listed(named) + ": choose with --group and --task");
     }
 
-    private static String listed(List<JsonNode> actions) {
+    private static String listed(List<ApiJob.Action> actions) {
         return actions.stream()
-                .map(action -> action.path("Name").asText() + " in "
-                        + action.path("TaskGroupName").asText() + "."
-                        + action.path("TaskName").asText())
+                .map(action -> action.name() + " in " + action.taskGroupName() + "." + action.taskName())
                 .collect(Collectors.joining(", "));
     }
 }

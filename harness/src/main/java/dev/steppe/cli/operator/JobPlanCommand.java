@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.JobPlan;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.options.JobFileArgument;
@@ -33,19 +35,21 @@ final class JobPlanCommand extends RemoteCommand {
         String id = submission.job().key().id();
         List<String> regions = submission.regions().isEmpty() ? List.of(agent.region()) : submission.regions();
         submission.body().put("Diff", true);
-        Map<String, JsonNode> plans = new LinkedHashMap<>();
+        Map<String, JsonNode> responses = new LinkedHashMap<>();
+        Map<String, JobPlan> plans = new LinkedHashMap<>();
         for (String region : regions) {
-            plans.put(
-                    region,
-                    agent.inRegion(region).put("/v1/job/" + AgentClient.encoded(id) + "/plan", submission.body()));
+            JsonNode json =
+                    agent.inRegion(region).put("/v1/job/" + AgentClient.encoded(id) + "/plan", submission.body());
+            responses.put(region, json);
+            plans.put(region, ApiJson.read(json, JobPlan.class));
         }
-        warn(plans.values().iterator().next());
-        boolean isChange = plans.values().stream().anyMatch(JobPlanCommand::changesSomething);
+        warn(responses.values().iterator().next());
+        boolean isChange = plans.values().stream().anyMatch(PlanText::changesSomething);
         print(
                 root -> {
                     root.put("jobId", id).put("changes", isChange);
                     root.put("checkIndex", checkIndex(plans));
-                    plans.forEach((region, plan) -> root.withArrayProperty("plans")
+                    responses.forEach((region, plan) -> root.withArrayProperty("plans")
                             .addObject()
                             .put("region", region)
                             .set("plan", plan));
@@ -65,23 +69,12 @@ final class JobPlanCommand extends RemoteCommand {
     }
 
     /** What {@code job run --check-index} takes. */
-    private static String checkIndex(Map<String, JsonNode> plans) {
+    private static String checkIndex(Map<String, JobPlan> plans) {
         if (plans.size() == 1) {
-            return plans.values().iterator().next().path("JobModifyIndex").asText("0");
+            return Long.toString(plans.values().iterator().next().jobModifyIndex());
         }
         List<String> parts = new ArrayList<>();
-        plans.forEach((region, plan) ->
-                parts.add(region + ":" + plan.path("CheckIndex").asLong()));
+        plans.forEach((region, plan) -> parts.add(region + ":" + plan.checkIndex()));
         return String.join(",", parts);
-    }
-
-    private static boolean changesSomething(JsonNode plan) {
-        boolean isChange = !plan.at("/Diff/Type").asText("None").equals("None");
-        for (JsonNode group : plan.at("/Annotations/DesiredTGUpdates")) {
-            for (Map.Entry<String, JsonNode> count : group.properties()) {
-                isChange |= !count.getKey().equals("Ignore") && count.getValue().asLong() > 0;
-            }
-        }
-        return isChange;
     }
 }

@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
@@ -26,8 +28,9 @@ final class JobPromoteCommand extends ChangeCommand {
         if (!deployment.isObject()) {
             throw new OperatingFault("job " + job + " has no deployment, and so no canaries to promote");
         }
-        String id = deployment.path("ID").asText();
+        String id = ApiJson.read(deployment, ApiDeployment.class).id();
         JsonNode written = agent.put("/v1/deployment/promote/" + id, groups.body(id));
-        return follow(agent, job, written.path("EvalID").asText());
+        return follow(
+                agent, job, ApiJson.read(written, ApiDeployment.Changed.class).evalId());
     }
 }

@@ -2,6 +2,8 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
@@ -23,23 +25,25 @@ final class JobRevertCommand extends ChangeCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        String path = "/v1/job/"
-                + AgentClient.encoded(new RowLookup(agent).job(job).path("ID").asText());
-        long number = number(agent.read(path + "/versions").path("Versions"));
+        String path =
+                "/v1/job/" + AgentClient.encoded(new RowLookup(agent).job(job).id());
+        long number = number(ApiJson.read(agent.read(path + "/versions"), ApiJob.Versions.class)
+                .versions());
         JsonNode written = agent.put(
                 path + "/revert",
                 JsonNodeFactory.instance.objectNode().put("JobID", job).put("JobVersion", number));
-        return follow(agent, job, written.path("EvalID").asText());
+        return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());
     }
 
-    private long number(JsonNode versions) throws OperatingFault {
+    private long number(List<JsonNode> versions) throws OperatingFault {
         List<String> known = new ArrayList<>();
-        for (JsonNode row : versions) {
-            String tag = row.at("/VersionTag/Name").asText("");
-            if (row.path("Version").asText().equals(version) || tag.equals(version)) {
-                return row.path("Version").asLong();
+        for (JsonNode json : versions) {
+            ApiJob row = ApiJson.read(json, ApiJob.class);
+            String tag = row.versionTag() == null ? "" : row.versionTag().name();
+            if (Long.toString(row.version()).equals(version) || tag.equals(version)) {
+                return row.version();
             }
-            known.add(row.path("Version").asText() + (tag.isEmpty() ? "" : " (" + tag + ")"));
+            known.add(row.version() + (tag.isEmpty() ? "" : " (" + tag + ")"));
         }
         throw new OperatingFault(
                 "job " + job + " has no version " + version + ": choose one of " + String.join(", ", known));

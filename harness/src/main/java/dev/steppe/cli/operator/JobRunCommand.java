@@ -2,6 +2,8 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.options.JobFileArgument;
@@ -41,7 +43,9 @@ final class JobRunCommand extends ChangeCommand {
                 ? own
                 : own.inRegion(submission.regions().get(0));
         return follow(
-                followed, submission.job().key().id(), written.path("EvalID").asText());
+                followed,
+                submission.job().key().id(),
+                ApiJson.read(written, ApiJob.Changed.class).evalId());
     }
 
     /** Writes the check index into the body: a number, or {@code REGION:N} for each region. */

@@ -3,6 +3,8 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
@@ -32,11 +34,8 @@ final class JobScaleCommand extends ChangeCommand {
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
         int count = count(change.get(change.size() - 1));
-        List<String> groups = new ArrayList<>();
-        new RowLookup(agent)
-                .job(job)
-                .path("TaskGroups")
-                .forEach(one -> groups.add(one.path("Name").asText()));
+        List<String> groups = new RowLookup(agent)
+                .job(job).taskGroups().stream().map(ApiJob.Named::name).toList();
         String group = change.size() > 1 ? change.get(0) : groups.size() == 1 ? groups.get(0) : "";
         if (!groups.contains(group)) {
             throw new OperatingFault("job " + job + " has the groups " + String.join(", ", groups)
@@ -45,7 +44,7 @@ final class JobScaleCommand extends ChangeCommand {
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("Count", count);
         body.putObject("Target").put("Job", job).put("Group", group);
         JsonNode written = agent.put("/v1/job/" + AgentClient.encoded(job) + "/scale", body);
-        return follow(agent, job, written.path("EvalID").asText());
+        return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());
     }
 
     private int count(String text) {

@@ -1,13 +1,17 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.ChangeEnding.RegionDeployment;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -31,62 +35,59 @@ final class JobStatusCommand extends RemoteCommand {
 
     private void list(JsonNode jobs) {
         List<List<String>> rows = new ArrayList<>();
-        jobs.forEach(row -> rows.add(List.of(
-                row.path("ID").asText(),
-                row.path("Type").asText(),
-                row.path("Priority").asText(),
-                status(row))));
+        for (ApiJob.Stub row : ApiJson.readList(jobs, ApiJob.Stub.class)) {
+            rows.add(List.of(row.id(), row.type(), Integer.toString(row.priority()), status(row.status(), row.stop())));
+        }
         print(root -> root.set("jobs", jobs), text -> text.table(List.of("JOB", "TYPE", "PRIORITY", "STATUS"), rows));
     }
 
-    private static String status(JsonNode job) {
-        return job.path("Status").asText() + (job.path("Stop").asBoolean() ? " (stopped)" : "");
+    private static String status(String status, boolean isStopped) {
+        return status + (isStopped ? " (stopped)" : "");
     }
 
-    private void printQueue(JsonNode queue, ReportText text) {
+    private void printQueue(ApiQueue.WaitingJob queue, ReportText text) {
         text.line("");
-        text.line(QueueCommand.place(queue)
-                + (queue.hasNonNull("Since") ? ", since " + queue.path("Since").asText() : ""));
-        int count = queue.path("Allocations").asInt();
-        text.line(count
-                + (count == 1 ? " allocation waits for " : " allocations wait for ")
-                + QueueCommand.joined(queue.path("WaitsFor"), UnaryOperator.identity()));
-        if (!queue.path("ReservedNodes").isEmpty()) {
-            text.line("reserved nodes: " + QueueCommand.joined(queue.path("ReservedNodes"), this::id)
-                    + (queue.hasNonNull("ExpectedStart")
-                            ? "; expected to start by "
-                                    + queue.path("ExpectedStart").asText()
-                            : ""));
+        text.line(queue.position().text() + (queue.since() == null ? "" : ", since " + queue.since()));
+        text.line(queue.allocations()
+                + (queue.allocations() == 1 ? " allocation waits for " : " allocations wait for ")
+                + String.join(", ", queue.waitsFor()));
+        if (!queue.reservedNodes().isEmpty()) {
+            text.line("reserved nodes: "
+                    + queue.reservedNodes().stream().map(this::id).collect(Collectors.joining(", "))
+                    + (queue.expectedStart() == null ? "" : "; expected to start by " + queue.expectedStart()));
         }
     }
 
     private void show(AgentClient agent) throws OperatingFault, InterruptedException {
-        JsonNode row = new RowLookup(agent).job(job);
+        JsonNode json = new RowLookup(agent).wholeJob(job);
+        ApiJob.Outline row = ApiJson.read(json, ApiJob.Outline.class);
         String path = "/v1/job/" + AgentClient.encoded(job);
         JsonNode allocations = agent.read(path + "/allocations");
         JsonNode deployment = agent.read(path + "/deployment");
         JsonNode queue = agent.find(path + "/queue");
         print(
                 root -> {
-                    root.set("job", row);
+                    root.set("job", json);
                     root.set("deployment", deployment);
                     root.set("allocations", allocations);
                     root.set("queue", queue);
                 },
                 text -> {
-                    text.line("job " + job + ", version " + row.path("Version").asText() + ": " + status(row));
-                    text.line(row.path("Type").asText() + ", priority "
-                            + row.path("Priority").asText()
-                            + ", namespace " + row.path("Namespace").asText() + ", region "
-                            + row.path("Region").asText());
+                    text.line("job " + job + ", version " + row.state().version() + ": "
+                            + status(row.state().status(), row.state().stop()));
+                    text.line(row.type() + ", priority "
+                            + row.priority()
+                            + ", namespace " + row.namespace() + ", region "
+                            + row.state().region());
                     if (queue != null && queue.isObject()) {
-                        printQueue(queue, text);
+                        printQueue(ApiJson.read(queue, ApiQueue.WaitingJob.class), text);
                     }
                     if (deployment.isObject()) {
+                        ApiDeployment latest = ApiJson.read(deployment, ApiDeployment.class);
                         text.line("");
-                        text.line("deployment " + id(deployment.path("ID").asText()) + " of version "
-                                + deployment.path("JobVersion").asText() + ": "
-                                + deployment.path("Status").asText());
+                        text.line("deployment " + id(latest.id()) + " of version "
+                                + latest.jobVersion() + ": "
+                                + latest.status());
                         new DeploymentTable(List.of(new RegionDeployment("", deployment))).print(text);
                     }
                     if (!allocations.isEmpty()) {

@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
@@ -34,14 +36,16 @@ final class JobStopCommand extends ChangeCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        JsonNode row = new RowLookup(agent).job(job);
-        if (!isGlobal && !row.at("/Multiregion/Regions").isEmpty()) {
+        ApiJob.Outline row = new RowLookup(agent).job(job);
+        if (!isGlobal && !row.regionNames().isEmpty()) {
             output().inform("job " + job + " has several regions, and stops in "
-                    + row.path("Region").asText() + " only: --global stops it in all");
+                    + row.state().region() + " only: --global stops it in all");
         }
         JsonNode written =
                 agent.delete("/v1/job/" + AgentClient.encoded(job) + "?purge=" + isPurged + "&global=" + isGlobal);
         return followEvaluation(
-                agent, written.path("EvalID").asText(), "job " + job + (isPurged ? " purged" : " stopped"));
+                agent,
+                ApiJson.read(written, ApiJob.Changed.class).evalId(),
+                "job " + job + (isPurged ? " purged" : " stopped"));
     }
 }

@@ -1,6 +1,8 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.options.JobFileArgument;
@@ -21,7 +23,7 @@ final class JobValidateCommand extends RemoteCommand {
         JobFileArgument.Submission submission = file.read();
         JsonNode answer = agent.put("/v1/validate/job", submission.body());
         warn(answer);
-        String problems = answer.path("Error").asText();
+        String problems = ApiJson.read(answer, ApiJob.Validation.class).error();
         if (!problems.isEmpty()) {
             throw new OperatingFault(problems);
         }

@@ -1,40 +1,41 @@
 package dev.steppe.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.steppe.jobspec.FailureWriter;
+import dev.steppe.agent.object.PlacementFailure;
 import dev.steppe.planner.Claims;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Why allocations found no node, in a sentence for each group. */
 final class PlacementFailures {
     private PlacementFailures() {}
 
     /** Prints the failures that an evaluation or a plan has by group; nothing if there are none. */
-    static void print(JsonNode failures, ReportText text) {
-        failures.properties().forEach(group -> text.line(sentence(group.getKey(), group.getValue())));
+    static void print(Map<String, PlacementFailure> failures, ReportText text) {
+        failures.forEach((group, failure) -> text.line(sentence(group, failure)));
     }
 
-    private static String sentence(String group, JsonNode failure) {
-        int unplacedCount = failure.path("CoalescedFailures").asInt() + 1;
+    private static String sentence(String group, PlacementFailure failure) {
+        int unplacedCount = failure.coalescedFailures() + 1;
         List<String> reasons = new ArrayList<>();
-        add(reasons, failure.path("ConstraintFiltered"), "");
-        add(reasons, failure.path("DimensionExhausted"), "too little ");
-        int evaluatedCount = failure.path("NodesEvaluated").asInt();
+        add(reasons, failure.constraintFiltered(), "");
+        add(reasons, failure.dimensionExhausted(), "too little ");
+        int evaluatedCount = failure.nodesEvaluated();
         String nodes = evaluatedCount == 0
                 ? "no node is ready in its datacenters and pool"
                 : "of " + evaluatedCount + " nodes: " + String.join(", ", reasons);
-        JsonNode quotaLimit = failure.path("QuotaExhausted").path(0);
         return "group " + group + ": " + unplacedCount + (unplacedCount == 1 ? " allocation" : " allocations")
-                + (quotaLimit.isMissingNode()
+                + (failure.quotaExhausted().isEmpty()
                         ? " found no node (" + nodes + ")"
-                        : " would exceed the quota of the namespace: " + quotaLimit.asText());
+                        : " would exceed the quota of the namespace: "
+                                + failure.quotaExhausted().get(0));
     }
 
-    private static void add(List<String> reasons, JsonNode counts, String prefix) {
-        counts.properties().stream()
-                .filter(one -> !one.getKey().startsWith(FailureWriter.PLACE_IN_QUEUE))
-                .forEach(one -> reasons.add(
-                        one.getValue().asInt() + " " + (Claims.isReason(one.getKey()) ? "" : prefix) + one.getKey()));
+    private static void add(List<String> reasons, Map<String, Integer> counts, String prefix) {
+        counts.forEach((reason, count) -> {
+            if (!reason.startsWith(PlacementFailure.PLACE_IN_QUEUE)) {
+                reasons.add(count + " " + (Claims.isReason(reason) ? "" : prefix) + reason);
+            }
+        });
     }
 }

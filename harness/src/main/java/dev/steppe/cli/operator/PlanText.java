@@ -1,9 +1,12 @@
 package dev.steppe.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
-import java.util.List;
+import dev.steppe.agent.object.JobDiff;
+import dev.steppe.agent.object.JobPlan;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A plan as text: the differences of the job, line by line, then what happens to the allocations of each group. */
 final class PlanText {
@@ -11,87 +14,93 @@ final class PlanText {
 
     private PlanText() {}
 
-    static void print(JsonNode plan, ReportText text) {
-        JsonNode difference = plan.path("Diff");
-        if (difference.path("Type").asText("None").equals("None")) {
+    static void print(JobPlan plan, ReportText text) {
+        JobDiff diff = plan.diff();
+        if (diff == null || diff.type().equals(JobDiff.NONE)) {
             text.line("the job would stay as it is");
         } else {
-            part("job", "ID", difference, "", text);
-        }
-        plan.at("/Annotations/DesiredTGUpdates").properties().forEach(group -> {
-            List<String> counts = new ArrayList<>();
-            for (Map.Entry<String, JsonNode> count : group.getValue().properties()) {
-                if (count.getValue().asLong() > 0) {
-                    counts.add(count.getValue().asLong() + " " + words(count.getKey()));
+            part("job \"" + diff.id() + "\"", diff.type(), diff.content(), "", text);
+            for (JobDiff.OfGroup group : diff.taskGroups()) {
+                part("group \"" + group.name() + "\"", group.type(), group.content(), INDENT, text);
+                for (JobDiff.OfTask task : group.tasks()) {
+                    part("task \"" + task.name() + "\"", task.type(), task.content(), INDENT + INDENT, text);
                 }
             }
-            text.line("group " + group.getKey() + ": "
-                    + (counts.isEmpty() ? "no allocations" : String.join(", ", counts)));
+        }
+        plan.annotations().desiredTgUpdates().forEach((group, updates) -> {
+            String counts = Stream.concat(count(updates.ignore(), "unchanged"), changes(updates))
+                    .collect(Collectors.joining(", "));
+            text.line("group " + group + ": " + (counts.isEmpty() ? "no allocations" : counts));
         });
-        PlacementFailures.print(plan.path("FailedTGAllocs"), text);
-        if (plan.has("Queue")) {
-            text.line("the job would wait as " + QueueCommand.place(plan.path("Queue")));
+        PlacementFailures.print(Objects.requireNonNullElse(plan.failedTgAllocs(), Map.of()), text);
+        if (plan.queue() != null) {
+            text.line("the job would wait as " + plan.queue().text());
         }
     }
 
-    private static String words(String change) {
-        return switch (change) {
-            case "Ignore" -> "unchanged";
-            case "Place" -> "to start";
-            case "Stop" -> "to stop";
-            case "Migrate" -> "to move";
-            case "InPlaceUpdate" -> "to update in place";
-            case "DestructiveUpdate" -> "to replace";
-            case "Canary" -> "to start as canaries";
-            case "Preemptions" -> "to preempt";
-            case "RescheduleNow" -> "to start elsewhere";
-            case "RescheduleLater" -> "to start elsewhere later";
-            default -> change;
-        };
+    static boolean changesSomething(JobPlan plan) {
+        return (plan.diff() != null && !plan.diff().type().equals(JobDiff.NONE))
+                || plan.annotations().desiredTgUpdates().values().stream()
+                        .flatMap(PlanText::changes)
+                        .findAny()
+                        .isPresent();
     }
 
-    /** A part of the job that differs, with the parts inside it; of a new one only the name. */
-    private static void part(String kind, String name, JsonNode part, String indent, ReportText text) {
-        String type = part.path("Type").asText();
-        if (type.equals("None")) {
-            return;
-        }
-        text.line(indent + sign(type) + " " + kind + " \"" + part.path(name).asText() + "\"");
-        String inner = indent + INDENT;
-        if (type.equals("Edited")) {
-            content(part, inner, text);
-        }
-        part.path("TaskGroups").forEach(group -> part("group", "Name", group, inner, text));
-        part.path("Tasks").forEach(task -> part("task", "Name", task, inner, text));
+    private static Stream<String> changes(JobPlan.Updates updates) {
+        return Stream.of(
+                        count(updates.place(), "to start"),
+                        count(updates.migrate(), "to move"),
+                        count(updates.stop(), "to stop"),
+                        count(updates.inPlaceUpdate(), "to update in place"),
+                        count(updates.destructiveUpdate(), "to replace"),
+                        count(updates.canary(), "to start as canaries"),
+                        count(updates.preemptions(), "to preempt"),
+                        count(updates.disconnect(), "Disconnect"),
+                        count(updates.reconnect(), "Reconnect"),
+                        count(updates.rescheduleNow(), "to start elsewhere"),
+                        count(updates.rescheduleLater(), "to start elsewhere later"))
+                .flatMap(Function.identity());
     }
 
-    private static void content(JsonNode part, String indent, ReportText text) {
-        for (JsonNode field : part.path("Fields")) {
-            String type = field.path("Type").asText();
-            String old = "\"" + field.path("Old").asText() + "\"";
-            String now = "\"" + field.path("New").asText() + "\"";
-            if (!type.equals("None")) {
-                text.line(indent + sign(type) + " " + field.path("Name").asText() + ": "
-                        + switch (type) {
-                            case "Added" -> now;
-                            case "Deleted" -> old;
+    private static Stream<String> count(int count, String change) {
+        return count > 0 ? Stream.of(count + " " + change) : Stream.empty();
+    }
+
+    /** A part of the job that differs; of a new or deleted part only the title. */
+    private static void part(String title, String type, JobDiff.Content content, String indent, ReportText text) {
+        if (!type.equals(JobDiff.NONE)) {
+            text.line(indent + sign(type) + " " + title);
+        }
+        if (type.equals(JobDiff.EDITED)) {
+            content(content, indent + INDENT, text);
+        }
+    }
+
+    private static void content(JobDiff.Content content, String indent, ReportText text) {
+        for (JobDiff.OfField field : content.fields()) {
+            String old = "\"" + field.old() + "\"";
+            String now = "\"" + field.now() + "\"";
+            if (!field.type().equals(JobDiff.NONE)) {
+                text.line(indent + sign(field.type()) + " " + field.name() + ": "
+                        + switch (field.type()) {
+                            case JobDiff.ADDED -> now;
+                            case JobDiff.DELETED -> old;
                             default -> old + " -> " + now;
                         });
             }
         }
-        for (JsonNode object : part.path("Objects")) {
-            String type = object.path("Type").asText();
-            if (!type.equals("None")) {
-                text.line(indent + sign(type) + " " + object.path("Name").asText());
-                content(object, indent + INDENT, text);
+        for (JobDiff.OfObject object : content.objects()) {
+            if (!object.type().equals(JobDiff.NONE)) {
+                text.line(indent + sign(object.type()) + " " + object.name());
+                content(object.content(), indent + INDENT, text);
             }
         }
     }
 
     private static String sign(String type) {
         return switch (type) {
-            case "Added" -> "+";
-            case "Deleted" -> "-";
+            case JobDiff.ADDED -> "+";
+            case JobDiff.DELETED -> "-";
             default -> "~";
         };
     }

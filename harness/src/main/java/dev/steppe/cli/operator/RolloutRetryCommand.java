@@ -2,6 +2,8 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import picocli.CommandLine.Command;
@@ -21,6 +23,6 @@ final class RolloutRetryCommand extends ChangeCommand {
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode written =
                 agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/retry", JsonNodeFactory.instance.objectNode());
-        return follow(agent, job, written.path("EvalID").asText());
+        return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiRollout;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import java.util.List;
@@ -27,7 +28,7 @@ final class RolloutStatusCommand extends RemoteCommand {
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
         String path = "/v1/rollout/" + AgentClient.encoded(job);
-        JsonNode rollout = agent.read(path);
+        ApiRollout rollout = ApiJson.read(agent.read(path), ApiRollout.class);
         String shown = "";
         while (isFollowing && !isOver(rollout)) {
             String now = RolloutTable.state(rollout);
@@ -36,16 +37,16 @@ final class RolloutStatusCommand extends RemoteCommand {
                 shown = now;
             }
             Thread.sleep(FOLLOW_MS);
-            rollout = agent.read(path);
+            rollout = ApiJson.read(agent.read(path), ApiRollout.class);
         }
-        JsonNode last = rollout;
+        ApiRollout last = rollout;
         print(root -> root.setAll(RolloutTable.members(last)), text -> RolloutTable.print(last, text));
         return 0;
     }
 
-    private static boolean isOver(JsonNode rollout) {
-        for (JsonNode region : rollout.path("Regions")) {
-            if (!FINAL.contains(region.path("Status").asText())) {
+    private static boolean isOver(ApiRollout rollout) {
+        for (ApiRollout.Part region : rollout.regions()) {
+            if (!FINAL.contains(region.status())) {
                 return false;
             }
         }

@@ -1,8 +1,8 @@
 package dev.steppe.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiRollout;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,76 +17,73 @@ final class RolloutTable {
     private RolloutTable() {}
 
     /** The statuses in one line, in the order of the list. */
-    static String state(JsonNode rollout) {
+    static String state(ApiRollout rollout) {
         List<String> parts = new ArrayList<>();
-        for (JsonNode region : rollout.path("Regions")) {
-            parts.add(region.path("Region").asText() + " " + status(region) + " " + healthy(region));
+        for (ApiRollout.Part region : rollout.regions()) {
+            parts.add(region.region() + " " + status(region) + " " + healthy(region));
         }
         return String.join(", ", parts);
     }
 
-    static void print(JsonNode rollout, ReportText text) {
-        text.line("job " + rollout.path("JobID").asText() + ", version "
-                + rollout.path("JobVersion").asText() + ", rollout "
-                + rollout.path("ID").asText());
+    static void print(ApiRollout rollout, ReportText text) {
+        text.line("job " + rollout.jobId() + ", version " + rollout.jobVersion() + ", rollout " + rollout.id());
         List<List<String>> rows = new ArrayList<>();
-        for (JsonNode region : rollout.path("Regions")) {
+        for (ApiRollout.Part region : rollout.regions()) {
             rows.add(List.of(
-                    region.path("Region").asText(),
+                    region.region(),
                     status(region),
                     healthy(region),
-                    time(region.path("SinceMs").asLong(-1)),
-                    time(region.path("DueMs").asLong(-1)),
-                    region.path("WaitsFor").asText()));
+                    time(region.sinceMs()),
+                    time(region.dueMs()),
+                    region.waitsFor()));
         }
         text.table(List.of("REGION", "STATUS", "HEALTHY", "SINCE", "DUE IN", "WAITS FOR"), rows);
-        for (JsonNode region : rollout.path("Regions")) {
-            String name = region.path("Region").asText();
-            if (region.path("AgeMs").asLong() > OLD_MS) {
-                text.line(name + " was read " + time(region.path("AgeMs").asLong()) + " ago");
+        for (ApiRollout.Part region : rollout.regions()) {
+            String name = region.region();
+            if (region.ageMs() > OLD_MS) {
+                text.line(name + " was read " + time(region.ageMs()) + " ago");
             }
-            String description = region.path("StatusDescription").asText();
+            String description = region.statusDescription();
             if (!description.isEmpty()) {
                 text.line(name + ": " + description);
             }
         }
-        String problem = rollout.path("Problem").asText();
+        String problem = rollout.problem();
         if (!problem.isEmpty()) {
             text.line("not done: " + problem);
         }
     }
 
     /** The same as members of a document. */
-    static ObjectNode members(JsonNode rollout) {
+    static ObjectNode members(ApiRollout rollout) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
-        root.put("jobId", rollout.path("JobID").asText())
-                .put("rolloutId", rollout.path("ID").asText());
-        root.put("version", rollout.path("JobVersion").asLong());
-        root.put("problem", rollout.path("Problem").asText());
-        for (JsonNode region : rollout.path("Regions")) {
+        root.put("jobId", rollout.jobId()).put("rolloutId", rollout.id());
+        root.put("version", rollout.jobVersion());
+        root.put("problem", rollout.problem());
+        for (ApiRollout.Part region : rollout.regions()) {
             root.withArrayProperty("regions")
                     .addObject()
-                    .put("region", region.path("Region").asText())
-                    .put("status", region.path("Status").asText())
-                    .put("description", region.path("StatusDescription").asText())
-                    .put("version", region.path("JobVersion").asLong())
-                    .put("healthy", region.path("Healthy").asInt())
-                    .put("desired", region.path("Desired").asInt())
-                    .put("sinceMs", region.path("SinceMs").asLong())
-                    .put("dueMs", region.path("DueMs").asLong())
-                    .put("waitsFor", region.path("WaitsFor").asText())
-                    .put("ageMs", region.path("AgeMs").asLong());
+                    .put("region", region.region())
+                    .put("status", region.status())
+                    .put("description", region.statusDescription())
+                    .put("version", region.jobVersion())
+                    .put("healthy", region.healthy())
+                    .put("desired", region.desired())
+                    .put("sinceMs", region.sinceMs())
+                    .put("dueMs", region.dueMs())
+                    .put("waitsFor", region.waitsFor())
+                    .put("ageMs", region.ageMs());
         }
         return root;
     }
 
-    private static String status(JsonNode region) {
-        String status = region.path("Status").asText();
+    private static String status(ApiRollout.Part region) {
+        String status = region.status();
         return status.isEmpty() ? "-" : status;
     }
 
-    private static String healthy(JsonNode region) {
-        return region.path("Healthy").asText() + "/" + region.path("Desired").asText();
+    private static String healthy(ApiRollout.Part region) {
+        return region.healthy() + "/" + region.desired();
     }
 
     private static String time(long ms) {

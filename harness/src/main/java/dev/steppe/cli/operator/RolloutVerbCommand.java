@@ -2,6 +2,8 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiRollout;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
@@ -28,11 +30,12 @@ abstract class RolloutVerbCommand extends RemoteCommand {
 
     @Override
     int ask(AgentClient agent) throws OperatingFault, InterruptedException {
-        JsonNode rollout = agent.put(
+        JsonNode json = agent.put(
                 "/v1/rollout/" + AgentClient.encoded(job) + "/" + verb,
                 JsonNodeFactory.instance.objectNode().put("Region", only));
+        ApiRollout rollout = ApiJson.read(json, ApiRollout.class);
         print(root -> root.setAll(RolloutTable.members(rollout)), text -> RolloutTable.print(rollout, text));
-        return rollout.path("Problem").asText().isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
+        return rollout.problem().isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
     }
 
     /** {@code steppe rollout hold} */

@@ -2,6 +2,8 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.SearchResult;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import java.util.ArrayList;
@@ -63,12 +65,12 @@ public final class StatusCommand extends RemoteCommand {
 
     private Match match(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode found = agent.put(
-                        "/v1/search",
-                        JsonNodeFactory.instance.objectNode().put("Prefix", id).put("Context", "all"))
-                .path("Matches");
+                "/v1/search",
+                JsonNodeFactory.instance.objectNode().put("Prefix", id).put("Context", "all"));
+        Map<String, List<String>> ids = ApiJson.read(found, SearchResult.class).matches();
         List<Match> matches = new ArrayList<>();
         GROUPS.forEach((context, group) ->
-                found.path(context).forEach(one -> matches.add(new Match(group, one.asText()))));
+                ids.getOrDefault(context, List.of()).forEach(whole -> matches.add(new Match(group, whole))));
         for (Match match : matches) {
             if (match.id().equals(id) || matches.size() == 1) {
                 return match;

@@ -1,10 +1,11 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -24,15 +25,16 @@ final class TaskChoice {
     TaskChoice() {}
 
     /** The allocation that {@code name} stands for. */
-    JsonNode allocation(AgentClient agent, String name) throws OperatingFault, InterruptedException {
+    ApiAllocation allocation(AgentClient agent, String name) throws OperatingFault, InterruptedException {
         RowLookup lookup = new RowLookup(agent);
         if (!isJob) {
-            return lookup.row(RowLookup.Kind.ALLOCATION, name);
+            return ApiJson.read(lookup.row(RowLookup.Kind.ALLOCATION, name), ApiAllocation.class);
         }
-        String id = lookup.job(name).path("ID").asText();
-        for (JsonNode row : agent.read("/v1/job/" + AgentClient.encoded(id) + "/allocations")) {
-            if (row.path("ClientStatus").asText().equals("running")) {
-                return agent.read("/v1/allocation/" + row.path("ID").asText());
+        JsonNode rows =
+                agent.read("/v1/job/" + AgentClient.encoded(lookup.job(name).id()) + "/allocations");
+        for (ApiAllocation.Summary row : ApiJson.readList(rows, ApiAllocation.Summary.class)) {
+            if (row.clientStatus().equals("running")) {
+                return ApiJson.read(agent.read("/v1/allocation/" + row.id()), ApiAllocation.class);
             }
         }
         throw new OperatingFault(
@@ -40,9 +42,8 @@ final class TaskChoice {
     }
 
     /** The task of {@code allocation} that is meant. */
-    String of(JsonNode allocation) throws OperatingFault {
-        List<String> tasks = new ArrayList<>();
-        allocation.path("TaskResources").properties().forEach(one -> tasks.add(one.getKey()));
+    String of(ApiAllocation allocation) throws OperatingFault {
+        List<String> tasks = List.copyOf(allocation.taskResources().keySet());
         if (task.isEmpty() && tasks.size() == 1) {
             return tasks.get(0);
         }

@@ -1,23 +1,25 @@
 package dev.steppe.agent.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.AllocatedResources;
+import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiTaskState;
+import dev.steppe.jobspec.PublicIds;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
-import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,52 +58,51 @@ public final class AllocationWriter {
     }
 
     /** The row of an allocation in a list. */
-    public ObjectNode stub(Allocation row) {
-        ObjectNode node = common(row);
-        JobVersion version = version(row);
-        node.put("JobType", version == null ? "" : version.spec().type().text());
-        node.put("JobVersion", row.origin().jobVersion());
-        return node;
+    public ApiAllocation.Stub stub(Allocation row) {
+        return stub(row, false, true);
     }
 
-    private ObjectNode common(Allocation row) {
+    /** The same, with or without its larger parts. */
+    public ApiAllocation.Stub stub(Allocation row, boolean withResources, boolean withTaskStates) {
+        JobVersion version = version(row);
+        return new ApiAllocation.Stub(
+                summary(row, withTaskStates),
+                version == null ? "" : version.spec().type().text(),
+                row.origin().jobVersion(),
+                withResources ? AllocatedResources.of(row, group(row).orElse(null)) : null);
+    }
+
+    private ApiAllocation.Summary summary(Allocation row, boolean withTaskStates) {
+        PublicIds ids = rows.ids();
         History history = row.history();
-        NodeRow nodeRow = rows.view().node(row.nodeId());
-        ObjectNode node = RegionRows.object();
-        node.put("ID", rows.ids().text(row.id()));
-        node.put("EvalID", rows.ids().evaluationText(evaluationOf(row)));
-        node.put("Name", row.slot().name());
-        node.put("Namespace", row.slot().job().namespace());
-        node.put("NodeID", rows.ids().nodeText(row.nodeId()));
-        node.put("NodeName", nodeRow == null ? "" : nodeRow.node().name());
-        node.put("JobID", row.slot().job().id());
-        node.put("TaskGroup", row.slot().group());
-        node.put("DesiredStatus", words(row.status().desired()));
-        node.put("DesiredDescription", row.status().description());
-        History.Transition transition = history.transition();
-        node.putObject("DesiredTransition")
-                .put("Migrate", transition.migrate())
-                .put("Reschedule", transition.reschedule())
-                .put("ForceReschedule", transition.forceReschedule())
-                .put("MigrateDisablePlacement", transition.migrateDisablePlacement())
-                .put("NoShutdownDelay", transition.noShutdownDelay());
+        NodeRow node = rows.view().node(row.nodeId());
         ClientStatus status = ReportedTasks.status(rows.view(), row);
-        node.put("ClientStatus", words(status));
-        node.put("ClientDescription", clientDescription(status));
-        JsonNode reported = ReportedTasks.states(rows.view(), row);
-        node.set("TaskStates", reported == null ? impliedTaskStates(row, nodeRow) : reported);
-        node.put("DeploymentID", rows.ids().deploymentText(row.origin().deploymentId()));
-        health(node, row);
-        node.put("FollowupEvalID", rows.ids().evaluationText(history.followUpEvalId()));
-        node.put("PreviousAllocation", rows.ids().text(row.previous()));
-        node.put("NextAllocation", rows.ids().text(history.next()));
-        tracker(node, history.tracker());
-        node.put("PreemptedByAllocation", rows.ids().text(history.preemptedBy()));
-        node.put("CreateIndex", row.createIndex());
-        node.put("ModifyIndex", modifyIndex(row));
-        node.put("CreateTime", time(history.createTimeMs(), row.createIndex()));
-        node.put("ModifyTime", time(history.modifyTimeMs(), row.modifyIndex()));
-        return node;
+        return new ApiAllocation.Summary(
+                ids.text(row.id()),
+                ids.evaluationText(evaluationOf(row)),
+                row.slot().name(),
+                row.slot().job().namespace(),
+                ids.nodeText(row.nodeId()),
+                node == null ? "" : node.node().name(),
+                row.slot().job().id(),
+                row.slot().group(),
+                words(row.status().desired()),
+                row.status().description(),
+                ApiAllocation.Transition.of(history.transition()),
+                words(status),
+                clientDescription(status),
+                withTaskStates ? taskStates(row, node) : null,
+                ids.deploymentText(row.origin().deploymentId()),
+                health(row),
+                ids.evaluationText(history.followUpEvalId()),
+                ids.text(row.previous()),
+                ids.text(history.next()),
+                tracker(history.tracker().attempts()),
+                ids.text(history.preemptedBy()),
+                row.createIndex(),
+                modifyIndex(row),
+                time(history.createTimeMs(), row.createIndex()),
+                time(history.modifyTimeMs(), row.modifyIndex()));
     }
 
     private long time(long logTimeMs, long index) {
@@ -123,18 +124,19 @@ public final class AllocationWriter {
         };
     }
 
-    private static void health(ObjectNode node, Allocation row) {
+    private static ApiAllocation.@Nullable DeploymentHealth health(Allocation row) {
         Health health = row.status().health();
-        if (row.origin().deploymentId() == 0
-                || (health == Health.UNKNOWN && !row.origin().canary())) {
-            node.putNull("DeploymentStatus");
-            return;
-        }
-        ObjectNode status = node.putObject("DeploymentStatus");
-        status.put("Healthy", health == Health.UNKNOWN ? null : (Boolean) (health == Health.HEALTHY));
-        status.putNull("Timestamp");
-        status.put("Canary", row.origin().canary());
-        status.put("ModifyIndex", row.modifyIndex());
+        Boolean isHealthy = health == Health.UNKNOWN ? null : health == Health.HEALTHY;
+        return row.origin().deploymentId() == 0
+                        || (isHealthy == null && !row.origin().canary())
+                ? null
+                : new ApiAllocation.DeploymentHealth(
+                        isHealthy, /* timestamp= */ null, row.origin().canary(), row.modifyIndex());
+    }
+
+    private @Nullable Map<String, ApiTaskState> taskStates(Allocation row, @Nullable NodeRow node) {
+        Map<String, ApiTaskState> reported = ReportedTasks.states(rows.view(), row);
+        return reported == null ? impliedTaskStates(row, node) : reported;
     }
 
     /**
@@ -142,7 +144,7 @@ public final class AllocationWriter {
      * null. Simulated tasks do what their allocation does. Clients of earlier releases store states only after a
      * failure or restart.
      */
-    private @Nullable ObjectNode impliedTaskStates(Allocation row, @Nullable NodeRow nodeRow) {
+    private @Nullable Map<String, ApiTaskState> impliedTaskStates(Allocation row, @Nullable NodeRow nodeRow) {
         ClientStatus client = row.status().client();
         List<Task> tasks = tasksOf(row);
         boolean isSimulated = nodeRow != null && NodeWriter.isSimulated(nodeRow.node());
@@ -156,21 +158,17 @@ public final class AllocationWriter {
             return null;
         }
         History.Tasks reported = row.history().tasks();
-        ObjectNode states = RegionRows.object();
-        for (Task task : tasks) {
-            ObjectNode state = states.putObject(task.name());
-            state.put("State", client.isTerminal() ? "dead" : "running");
-            state.put("Failed", client == ClientStatus.FAILED);
-            state.put("Restarts", 0);
-            state.putNull("LastRestart");
-            // Clients report it by their own clocks.
-            long startedMs = reported.runningSinceMs();
-            state.put(
-                    "StartedAt",
-                    startedMs == 0 ? null : Instant.ofEpochMilli(startedMs).toString());
-            state.put("FinishedAt", moment(reported.finishedAtMs()));
-            state.putArray("Events");
-        }
+        long startedMs = reported.runningSinceMs(); // Clients report it by their own clocks.
+        ApiTaskState state = new ApiTaskState(
+                client.isTerminal() ? "dead" : "running",
+                client == ClientStatus.FAILED,
+                /* restarts= */ 0,
+                /* lastRestart= */ null,
+                startedMs == 0 ? null : Instant.ofEpochMilli(startedMs).toString(),
+                moment(reported.finishedAtMs()),
+                List.of());
+        Map<String, ApiTaskState> states = new LinkedHashMap<>();
+        tasks.forEach(task -> states.put(task.name(), state));
         return states;
     }
 
@@ -180,19 +178,19 @@ public final class AllocationWriter {
                 : Instant.ofEpochMilli(rows.times().wallMs(logTimeMs)).toString();
     }
 
-    private void tracker(ObjectNode node, History.Tracker tracker) {
-        if (tracker.attempts().isEmpty()) {
-            node.putNull("RescheduleTracker");
-            return;
-        }
-        ArrayNode events = node.putObject("RescheduleTracker").putArray("Events");
-        for (History.Attempt attempt : tracker.attempts()) {
-            events.addObject()
-                    .put("RescheduleTime", rows.times().wallNanos(attempt.atMs()))
-                    .put("PrevAllocID", rows.ids().text(attempt.previous()))
-                    .put("PrevNodeID", rows.ids().nodeText(attempt.previousNodeId()))
-                    .put("Delay", attempt.delayMs() * Times.NANOS_PER_MILLI);
-        }
+    private ApiAllocation.@Nullable RescheduleTracker tracker(List<History.Attempt> attempts) {
+        return attempts.isEmpty()
+                ? null
+                : new ApiAllocation.RescheduleTracker(
+                        attempts.stream().map(this::reschedule).toList());
+    }
+
+    private ApiAllocation.Reschedule reschedule(History.Attempt attempt) {
+        return new ApiAllocation.Reschedule(
+                rows.times().wallNanos(attempt.atMs()),
+                rows.ids().text(attempt.previous()),
+                rows.ids().nodeText(attempt.previousNodeId()),
+                attempt.delayMs() * Times.NANOS_PER_MILLI);
     }
 
     private @Nullable JobVersion version(Allocation row) {
@@ -214,32 +212,24 @@ public final class AllocationWriter {
     }
 
     /** An allocation with its job, resources and score. */
-    public ObjectNode allocation(Allocation row) {
-        ObjectNode node = common(row);
-        node.set("Job", job(row));
-        List<Task> tasks = tasksOf(row);
-        ObjectNode resources = node.putObject("Resources");
-        resources.put("CPU", row.resources().cpuMhz());
-        resources.put("MemoryMB", row.resources().memoryMb());
-        resources.put("DiskMB", row.resources().diskMb());
-        ObjectNode byTask = node.putObject("TaskResources");
-        for (Task task : tasks) {
-            ObjectNode one = byTask.putObject(task.name());
-            one.put("CPU", task.cpuMhz());
-            one.put("MemoryMB", task.memoryMb());
-            one.put("MemoryMaxMB", Math.max(0, task.needs().memoryMaxMb()));
-            one.put("DiskMB", 0);
-            one.putArray("Networks");
-        }
-        node.set("AllocatedResources", allocatedResources(row));
-        resources.set("Networks", networks(row));
-        ObjectNode metrics = node.putObject("Metrics");
-        ObjectNode score = metrics.putArray("ScoreMetaData").addObject();
-        score.put("NodeID", rows.ids().nodeText(row.nodeId()));
-        score.putObject("Scores");
-        score.put("NormScore", row.score() / MILLIONTHS);
-        node.put("AllocModifyIndex", row.modifyIndex());
-        return node;
+    public ApiAllocation allocation(Allocation row) {
+        AllocatedResources allocated = AllocatedResources.of(row, group(row).orElse(null));
+        Map<String, ApiAllocation.TaskResources> byTask = new LinkedHashMap<>();
+        tasksOf(row).forEach(task -> byTask.put(task.name(), ApiAllocation.TaskResources.of(task)));
+        ApiAllocation.Score score =
+                new ApiAllocation.Score(rows.ids().nodeText(row.nodeId()), Map.of(), row.score() / MILLIONTHS);
+        return new ApiAllocation(
+                summary(row, true),
+                job(row),
+                new ApiAllocation.Resources(
+                        row.resources().cpuMhz(),
+                        row.resources().memoryMb(),
+                        row.resources().diskMb(),
+                        allocated.shared().networks()),
+                byTask,
+                allocated,
+                new ApiAllocation.Metrics(List.of(score)),
+                row.modifyIndex());
     }
 
     private ObjectNode job(Allocation row) {
@@ -271,7 +261,7 @@ public final class AllocationWriter {
 
     /** Stands in for a version that is no longer kept: clients expect a job with the group of the allocation. */
     private static ObjectNode forgotten(Allocation row) {
-        ObjectNode node = RegionRows.object();
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", row.slot().job().id());
         node.put("Name", row.slot().job().id());
         node.put("Namespace", row.slot().job().namespace());
@@ -279,71 +269,5 @@ public final class AllocationWriter {
         node.put("Version", row.origin().jobVersion());
         node.putArray("TaskGroups").addObject().put("Name", row.slot().group()).putArray("Tasks");
         return node;
-    }
-
-    /** What the allocation holds on its node, by task and for the group. */
-    public ObjectNode allocatedResources(Allocation row) {
-        Held held = row.held();
-        ObjectNode node = RegionRows.object();
-        ObjectNode byTask = node.putObject("Tasks");
-        for (Task task : tasksOf(row)) {
-            ObjectNode one = byTask.putObject(task.name());
-            ArrayNode cores =
-                    one.putObject("Cpu").put("CpuShares", task.cpuMhz()).putArray("ReservedCores");
-            if (task.needs().coreCount() != 0) {
-                held.cores().forEach(cores::add);
-            }
-            one.putObject("Memory")
-                    .put("MemoryMB", task.memoryMb())
-                    .put("MemoryMaxMB", Math.max(0, task.needs().memoryMaxMb()));
-            ArrayNode devices = one.putArray("Devices");
-            for (Held.Device device : held.devices()) {
-                if (device.task().equals(task.name())) {
-                    String[] parts = device.group().split("/", 3);
-                    ArrayNode instances = devices.addObject()
-                            .put("Vendor", parts[0])
-                            .put("Type", parts.length > 1 ? parts[1] : "")
-                            .put("Name", parts.length > 2 ? parts[2] : "")
-                            .putArray("DeviceIDs");
-                    device.instances().forEach(instances::add);
-                }
-            }
-        }
-        ObjectNode shared =
-                node.putObject("Shared").put("DiskMB", row.resources().diskMb());
-        ArrayNode ports = shared.putArray("Ports");
-        for (Held.Port port : held.ports()) {
-            ports.addObject()
-                    .put("Label", port.label())
-                    .put("Value", port.number())
-                    .put("To", port.to())
-                    .put("HostIP", port.address());
-        }
-        shared.set("Networks", networks(row));
-        return node;
-    }
-
-    /** The group's network with the ports that it got; null if it has none, or its version is not kept. */
-    private @Nullable ArrayNode networks(Allocation row) {
-        NetworkAsk wanted = group(row).map(group -> group.needs().network()).orElse(NetworkAsk.NONE);
-        if (wanted.isNone()) {
-            return null;
-        }
-        ArrayNode networks = JsonNodeFactory.instance.arrayNode();
-        ObjectNode network = networks.addObject().put("Mode", wanted.mode());
-        ArrayNode reserved = network.putArray("ReservedPorts");
-        ArrayNode dynamic = network.putArray("DynamicPorts");
-        for (Held.Port port : row.held().ports()) {
-            network.putIfAbsent("IP", network.textNode(port.address()));
-            wanted.ports().stream()
-                    .filter(request -> request.label().equals(port.label()))
-                    .forEach(request -> (request.isStatic() ? reserved : dynamic)
-                            .addObject()
-                            .put("Label", port.label())
-                            .put("Value", port.number())
-                            .put("To", port.to())
-                            .put("HostNetwork", request.hostNetwork()));
-        }
-        return networks;
     }
 }

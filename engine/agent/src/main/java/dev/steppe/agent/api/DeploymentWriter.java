@@ -1,12 +1,13 @@
 package dev.steppe.agent.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiDeployment;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes deployments. */
@@ -17,54 +18,44 @@ public final class DeploymentWriter {
         this.rows = rows;
     }
 
-    public ObjectNode deployment(Deployment row) {
+    public ApiDeployment deployment(Deployment row) {
         JobVersion own = rows.view()
                 .jobVersion(
                         row.job(), row.version().jobCreateIndex(), row.version().jobVersion());
-        ObjectNode node = RegionRows.object();
-        node.put("ID", rows.ids().deploymentText(row.id()));
-        node.put("Namespace", row.job().namespace());
-        node.put("JobID", row.job().id());
-        node.put("JobVersion", row.version().jobVersion());
-        if (own != null) {
-            node.put("JobModifyIndex", own.indexes().jobModifyIndex());
-            node.put("JobSpecModifyIndex", own.indexes().jobModifyIndex());
-            node.put("EvalPriority", own.spec().priority());
+        Long jobModifyIndex = own == null ? null : own.indexes().jobModifyIndex();
+        Map<String, ApiDeployment.Group> groups = new LinkedHashMap<>();
+        for (Deployment.GroupState group : row.groups()) {
+            groups.put(
+                    group.group(), ApiDeployment.Group.of(group, deadline(group, row.modifyIndex()), rows.ids()::text));
         }
-        node.put("JobCreateIndex", row.version().jobCreateIndex());
-        node.put("IsMultiregion", row.membership() != null);
-        ObjectNode groups = node.putObject("TaskGroups");
-        row.groups().forEach(group -> group(groups.putObject(group.group()), group, row.modifyIndex()));
-        node.put("Status", row.status().text());
-        node.put("StatusDescription", rows.ids().description(description(row)));
-        node.put("CreateIndex", row.createIndex());
-        node.put("ModifyIndex", row.modifyIndex());
-        node.put("CreateTime", rows.times().appliedNanos(row.createIndex()));
-        node.put("ModifyTime", rows.times().appliedNanos(row.modifyIndex()));
-        return node;
+        return new ApiDeployment(
+                rows.ids().deploymentText(row.id()),
+                row.job().namespace(),
+                row.job().id(),
+                row.version().jobVersion(),
+                jobModifyIndex,
+                /* jobSpecModifyIndex= */ jobModifyIndex,
+                own == null ? null : own.spec().priority(),
+                row.version().jobCreateIndex(),
+                row.membership() != null,
+                groups,
+                row.status().text(),
+                rows.ids().description(description(row)),
+                row.createIndex(),
+                row.modifyIndex(),
+                rows.times().appliedNanos(row.createIndex()),
+                rows.times().appliedNanos(row.modifyIndex()));
     }
 
-    private void group(ObjectNode node, Deployment.GroupState group, long modifyIndex) {
-        node.put("AutoRevert", group.autoRevert());
-        node.put("AutoPromote", group.canaries().autoPromote());
-        node.put("ProgressDeadline", group.progressDeadlineMs() * Times.NANOS_PER_MILLI);
+    private String deadline(Deployment.GroupState group, long modifyIndex) {
         if (group.requireProgressByMs() == 0) {
-            node.put("RequireProgressBy", Times.text(0));
-        } else {
-            // A group of a rollout without a deadline of its own has the stall time.
-            long wallMs = group.progressDeadlineMs() == 0
-                    ? rows.times().expectedMs(group.requireProgressByMs(), modifyIndex)
-                    : rows.times().deadlineMs(group.requireProgressByMs(), group.progressDeadlineMs());
-            node.put("RequireProgressBy", Instant.ofEpochMilli(wallMs).toString());
+            return Times.text(0);
         }
-        node.put("Promoted", group.canaries().promoted());
-        ArrayNode placed = node.putArray("PlacedCanaries");
-        group.canaries().placed().forEach(id -> placed.add(rows.ids().text(id)));
-        node.put("DesiredCanaries", group.canaries().desiredCount());
-        node.put("DesiredTotal", group.desiredTotal());
-        node.put("PlacedAllocs", group.placedCount());
-        node.put("HealthyAllocs", group.healthyCount());
-        node.put("UnhealthyAllocs", group.unhealthyCount());
+        // A group of a rollout without a deadline of its own has the stall time.
+        long wallMs = group.progressDeadlineMs() == 0
+                ? rows.times().expectedMs(group.requireProgressByMs(), modifyIndex)
+                : rows.times().deadlineMs(group.requireProgressByMs(), group.progressDeadlineMs());
+        return Instant.ofEpochMilli(wallMs).toString();
     }
 
     /** The reason that the row has; without one, what the deployment does or waits for. */

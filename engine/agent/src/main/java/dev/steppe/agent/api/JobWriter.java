@@ -1,31 +1,35 @@
 package dev.steppe.agent.api;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.JobScale;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.jobspec.JobDocumentWriter;
 import dev.steppe.jobspec.Times;
+import dev.steppe.keyvalue.ScalingEvent;
+import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.keyvalue.TagDetails;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.ScaledCounts;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes jobs: whole, as rows of a list, and their summaries. */
 public final class JobWriter {
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .build();
+    private static final ObjectReader EXACT_NUMBERS =
+            ApiJson.MAPPER.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     private final RegionRows rows;
 
@@ -71,7 +75,7 @@ public final class JobWriter {
     /** The specification alone, as it was submitted, with defaults. */
     static ObjectNode specification(Job job) {
         try {
-            return (ObjectNode) MAPPER.readTree(JobDocumentWriter.write(job));
+            return (ObjectNode) EXACT_NUMBERS.readTree(JobDocumentWriter.write(job));
         } catch (OperatingFault unreadable) {
             // Stored by an embedder whose uninterpreted members are no JSON: shown without them.
             return specification(job.toBuilder()
@@ -94,34 +98,19 @@ public final class JobWriter {
         }
     }
 
-    /** A job with everything that the region knows about it. */
+    /** The specification of a job, followed by the fields of {@link ApiJob}. */
     public ObjectNode job(JobVersion row) {
-        ObjectNode node = specification(row.spec());
-        node.put("Region", rows.region());
-        node.put("Status", status(row, JobProgress.of(rows.view(), row)));
-        node.put("StatusDescription", "");
-        node.put("Stop", row.stopped());
-        node.put("Stable", row.stable());
-        node.put("Version", row.version());
-        node.put("SubmitTime", row.submitTimeMs() * Times.NANOS_PER_MILLI);
-        node.set("VersionTag", row.tag().isEmpty() ? null : tag(row));
-        indexes(node, row);
-        return node;
-    }
-
-    /** The tag of a version that has one. */
-    public ObjectNode tag(JobVersion row) {
-        TagDetails details = TagDetails.of(rows.view(), row);
-        ObjectNode node = RegionRows.object()
-                .put("Name", row.tag())
-                .put("Description", details == null ? "" : details.description());
-        return details == null ? node : node.put("TaggedTime", details.timeMs() * Times.NANOS_PER_MILLI);
-    }
-
-    private static void indexes(ObjectNode node, JobVersion row) {
-        node.put("CreateIndex", row.indexes().createIndex());
-        node.put("ModifyIndex", row.indexes().modifyIndex());
-        node.put("JobModifyIndex", row.indexes().jobModifyIndex());
+        ApiJob state = new ApiJob(
+                rows.region(),
+                status(row, JobProgress.of(rows.view(), row)),
+                /* statusDescription= */ "",
+                row.stopped(),
+                row.stable(),
+                row.version(),
+                row.submitTimeMs() * Times.NANOS_PER_MILLI,
+                row.tag().isEmpty() ? null : ApiJob.Tag.of(row.tag(), TagDetails.of(rows.view(), row)),
+                ApiJob.Indexes.of(row.indexes()));
+        return specification(row.spec()).setAll((ObjectNode) ApiJson.tree(state));
     }
 
     private String status(JobVersion row, JobProgress progress) {
@@ -129,83 +118,75 @@ public final class JobWriter {
     }
 
     /** The row of a job in a list. */
-    public ObjectNode stub(JobVersion row, Children children) {
+    public ApiJob.Stub stub(JobVersion row, Children children, boolean withMeta) {
         Job job = row.spec();
-        ObjectNode node = RegionRows.object();
-        node.put("ID", row.key().id());
-        node.put("ParentID", job.lineage().parentId());
-        node.put("Name", job.name());
-        node.put("Namespace", row.key().namespace());
-        ArrayNode datacenters = node.putArray("Datacenters");
-        job.datacenters().forEach(datacenters::add);
-        node.put("NodePool", job.nodePool());
-        node.set(
-                "Multiregion",
-                job.multiregion() == null ? null : specification(job).get("Multiregion"));
-        node.put("Type", job.type().text());
-        node.put("Priority", job.priority());
-        node.put("Periodic", job.lineage().periodic() != null);
-        Lineage.Parameterized parameterized = job.lineage().parameterized();
-        node.put("ParameterizedJob", parameterized != null && !job.lineage().dispatched());
-        node.put("Stop", row.stopped());
         JobProgress progress = JobProgress.of(rows.view(), row);
-        node.put("Status", status(row, progress));
-        node.put("StatusDescription", "");
-        node.set("JobSummary", summary(row, children, progress));
-        indexes(node, row);
-        node.put("SubmitTime", row.submitTimeMs() * Times.NANOS_PER_MILLI);
-        return node;
+        return new ApiJob.Stub(
+                row.key().id(),
+                job.lineage().parentId(),
+                job.name(),
+                row.key().namespace(),
+                job.datacenters(),
+                job.nodePool(),
+                job.multiregion() == null ? null : specification(job).get("Multiregion"),
+                job.type().text(),
+                job.priority(),
+                job.lineage().periodic() != null,
+                job.lineage().parameterized() != null && !job.lineage().dispatched(),
+                row.stopped(),
+                status(row, progress),
+                /* statusDescription= */ "",
+                summary(row, children, progress),
+                ApiJob.Indexes.of(row.indexes()),
+                row.submitTimeMs() * Times.NANOS_PER_MILLI,
+                withMeta ? job.meta() : null);
     }
 
-    /** Numbers of allocations by group and client status, and of children by their status. */
-    public ObjectNode summary(JobVersion row, Children children) {
+    public ApiJob.Summary summary(JobVersion row, Children children) {
         return summary(row, children, JobProgress.of(rows.view(), row));
     }
 
-    private static ObjectNode summary(JobVersion row, Children children, JobProgress progress) {
-        ObjectNode node = RegionRows.object();
-        node.put("JobID", row.key().id());
-        node.put("Namespace", row.key().namespace());
-        ObjectNode groups = node.putObject("Summary");
-        progress.groups()
-                .forEach((group, counts) -> groups.putObject(group)
-                        .put("Queued", counts.queued)
-                        .put("Complete", counts.complete)
-                        .put("Failed", counts.failed)
-                        .put("Running", counts.running)
-                        .put("Starting", counts.starting)
-                        .put("Lost", counts.lost)
-                        .put("Unknown", counts.unknown));
+    private static ApiJob.Summary summary(JobVersion row, Children children, JobProgress progress) {
+        Map<String, ApiJob.GroupCounts> groups = new LinkedHashMap<>();
+        progress.groups().forEach((group, counts) -> groups.put(group, counts(counts)));
         Children.Counts counts = children.of(row.key());
-        node.putObject("Children")
-                .put("Pending", counts.pending())
-                .put("Running", counts.running())
-                .put("Dead", counts.dead());
-        node.put("CreateIndex", row.indexes().createIndex());
-        node.put("ModifyIndex", progress.modifyIndex());
-        return node;
+        return new ApiJob.Summary(
+                row.key().id(),
+                row.key().namespace(),
+                groups,
+                new ApiJob.ChildCounts(counts.pending(), counts.running(), counts.dead()),
+                row.indexes().createIndex(),
+                progress.modifyIndex());
+    }
+
+    private static ApiJob.GroupCounts counts(JobProgress.Counts of) {
+        return new ApiJob.GroupCounts(of.queued, of.complete, of.failed, of.running, of.starting, of.lost, of.unknown);
     }
 
     /** What scaling needs to know about the groups of a job. */
-    public ObjectNode scale(JobVersion row) {
+    public JobScale scale(JobVersion row) {
         JobProgress progress = JobProgress.of(rows.view(), row);
-        ObjectNode node = RegionRows.object();
-        node.put("JobID", row.key().id());
-        node.put("Namespace", row.key().namespace());
-        node.put("JobCreateIndex", row.indexes().createIndex());
-        node.put("JobModifyIndex", row.indexes().jobModifyIndex());
-        node.put("JobStopped", row.stopped());
-        ObjectNode groups = node.putObject("TaskGroups");
-        row.spec().groups().forEach(group -> {
+        ScalingHistory history = ScalingHistory.of(rows.view(), row.key());
+        Map<String, JobScale.Group> groups = new LinkedHashMap<>();
+        for (TaskGroup group : row.spec().groups()) {
             JobProgress.Counts counts = progress.groups().getOrDefault(group.name(), new JobProgress.Counts());
-            groups.putObject(group.name())
-                    .put("Desired", group.count())
-                    .put("Placed", counts.placed)
-                    .put("Running", counts.running)
-                    .put("Healthy", counts.healthy)
-                    .put("Unhealthy", counts.unhealthy)
-                    .putNull("Events");
-        });
-        return node;
+            List<ScalingEvent> stored = history.groups().get(group.name());
+            List<JobScale.Event> events = stored == null
+                    ? null
+                    : stored.stream()
+                            .map(event -> JobScale.Event.of(event, rows.ids()))
+                            .toList();
+            groups.put(
+                    group.name(),
+                    new JobScale.Group(
+                            group.count(), counts.placed, counts.running, counts.healthy, counts.unhealthy, events));
+        }
+        return new JobScale(
+                row.key().id(),
+                row.key().namespace(),
+                row.indexes().createIndex(),
+                row.indexes().jobModifyIndex(),
+                row.stopped(),
+                groups);
     }
 }

@@ -1,8 +1,8 @@
 package dev.steppe.agent.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiTaskState;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -20,17 +20,6 @@ import org.jspecify.annotations.Nullable;
  * status and index depend on both.
  */
 public final class ReportedTasks {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
-    /** The field in which programs look for the message of an event, by its type. */
-    private static final Map<String, String> MESSAGE_FIELDS = Map.of(
-            "Task Setup", "Message",
-            "Setup Failure", "SetupError",
-            "Driver Failure", "DriverError",
-            "Failed Validation", "ValidationError",
-            "Restart Signaled", "RestartReason",
-            "Not Restarting", "RestartReason");
-
     private ReportedTasks() {}
 
     private static @Nullable KeyValue stored(StateView view, Allocation row) {
@@ -80,50 +69,19 @@ public final class ReportedTasks {
      * The states by task; null if none are stored, or they cannot be read, or they are outdated: a client that has lost
      * its record of an allocation reports the end without them.
      */
-    static @Nullable JsonNode states(StateView view, Allocation row) {
+    static @Nullable Map<String, ApiTaskState> states(StateView view, Allocation row) {
         KeyValue stored = stored(view, row);
         try {
-            if (stored == null || !(JSON.readTree(stored.value().text()) instanceof ObjectNode states)) {
+            if (stored == null || !(ApiJson.MAPPER.readTree(stored.value().text()) instanceof ObjectNode json)) {
                 return null;
             }
+            Map<String, ApiTaskState> states = ApiTaskState.ofClient(json);
             ClientStatus status = row.status().client();
             boolean isOutdated = (status == ClientStatus.COMPLETE || status == ClientStatus.FAILED)
-                    && states.valueStream()
-                            .anyMatch(task -> !task.path("State").asText().equals("dead"));
-            return isOutdated ? null : withEventFields(states);
+                    && states.values().stream().anyMatch(task -> !task.state().equals("dead"));
+            return isOutdated ? null : states;
         } catch (IOException unreadable) {
             return null;
-        }
-    }
-
-    /** Adds to each event the typed fields that repeat its details and message; they are not stored twice. */
-    public static JsonNode withEventFields(JsonNode states) {
-        for (JsonNode state : states) {
-            for (JsonNode element : state.path("Events")) {
-                if (element instanceof ObjectNode event) {
-                    addFields(event);
-                }
-            }
-        }
-        return states;
-    }
-
-    private static void addFields(ObjectNode event) {
-        JsonNode details = event.path("Details");
-        if (details.has("exit_code")) {
-            event.put("ExitCode", details.path("exit_code").asInt());
-            event.put("Signal", details.path("signal").asInt());
-            event.put("Message", details.path("exit_message").asText());
-        }
-        if (details.has("start_delay")) {
-            event.put("StartDelay", details.path("start_delay").asLong());
-        }
-        if (details.has("fails_task")) {
-            event.put("FailsTask", true);
-        }
-        String messageField = MESSAGE_FIELDS.get(event.path("Type").asText());
-        if (messageField != null) {
-            event.set(messageField, event.get("DisplayMessage"));
         }
     }
 }

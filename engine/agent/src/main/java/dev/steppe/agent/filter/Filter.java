@@ -23,9 +23,11 @@ import dev.steppe.pattern.PatternLimits;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -45,6 +47,9 @@ public final class Filter implements Predicate<Object> {
 
     private final WorkBudget budget;
     private final Variable row;
+    /** The fields of the row that the expression names; the others need not be converted. */
+    private final Set<String> namedFields = new HashSet<>();
+
     private final BooleanSupplier condition;
 
     /** The row, or a name that {@code any} or {@code all} declares. */
@@ -100,7 +105,7 @@ public final class Filter implements Predicate<Object> {
 
     @Override
     public boolean test(Object value) {
-        row.value = ApiJson.tree(value);
+        row.value = ApiJson.tree(value, namedFields);
         try {
             return condition.getAsBoolean();
         } catch (WorkBudget.Exhausted exhausted) {
@@ -182,6 +187,7 @@ public final class Filter implements Predicate<Object> {
     private Selection select(List<String> selector, Map<String, Variable> scope) {
         Variable root = scope.getOrDefault(selector.get(0), row);
         List<String> parts = scope.containsKey(selector.get(0)) ? selector.subList(1, selector.size()) : selector;
+        namedFields.add(selector.get(0));
         FieldType type = root.type;
         boolean isField = false;
         for (int i = 0; i < parts.size(); i++) {

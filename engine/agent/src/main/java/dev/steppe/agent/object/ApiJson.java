@@ -5,11 +5,16 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,19 @@ public final class ApiJson {
             .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
             .setPropertyNamingStrategy(new FieldNames());
 
+    private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
+        @Override
+        protected Constructor<?> computeValue(Class<?> type) {
+            try {
+                return type.getConstructor(Arrays.stream(type.getRecordComponents())
+                        .map(RecordComponent::getType)
+                        .toArray(Class<?>[]::new));
+            } catch (NoSuchMethodException fault) {
+                throw new IllegalStateException(type + " is not a public record", fault);
+            }
+        }
+    };
+
     private ApiJson() {}
 
     private static final class FieldNames extends PropertyNamingStrategies.NamingBase {
@@ -39,6 +57,24 @@ public final class ApiJson {
     /** The JSON of {@code value}, which may be a tree already. */
     public static JsonNode tree(Object value) {
         return value instanceof JsonNode tree ? tree : MAPPER.valueToTree(value);
+    }
+
+    /** The same, for a reader that looks at {@code fields} only: other fields may be missing. */
+    public static JsonNode tree(Object value, Set<String> fields) {
+        return value instanceof Record record ? addFields(MAPPER.createObjectNode(), record, fields) : tree(value);
+    }
+
+    private static ObjectNode addFields(ObjectNode tree, Object record, Set<String> fields) {
+        for (Component component : Component.allOf(record.getClass())) {
+            boolean isNeeded = component.isUnwrapped() || fields.contains(component.field());
+            Object value = isNeeded ? component.valueIn(record) : null;
+            if (value != null && component.isUnwrapped()) {
+                addFields(tree, value, fields);
+            } else if (value != null) {
+                tree.set(component.field(), tree(value));
+            }
+        }
+        return tree;
     }
 
     /**
@@ -58,19 +94,17 @@ public final class ApiJson {
     // Jackson's own binding has no zero values, and setting it up would delay the start of every command.
     private static Object record(JsonNode json, Class<?> type) {
         List<Component> components = Component.allOf(type);
-        Class<?>[] types = new Class<?>[components.size()];
-        @Nullable Object[] values = new Object[types.length];
-        for (int i = 0; i < types.length; i++) {
+        @Nullable Object[] values = new Object[components.size()];
+        for (int i = 0; i < values.length; i++) {
             Component component = components.get(i);
             JsonNode field = component.isUnwrapped() ? json : json.path(component.field());
             boolean isNull = component.isNullable() && (field.isNull() || field.isMissingNode());
-            types[i] = component.accessor().getReturnType();
             values[i] = isNull ? null : value(field, component.type());
         }
         try {
-            return type.getConstructor(types).newInstance(values);
+            return CONSTRUCTORS.get(type).newInstance(values);
         } catch (ReflectiveOperationException fault) {
-            throw new IllegalStateException(type + " is not a public record that accepts all values", fault);
+            throw new IllegalStateException(type + " must accept all values", fault);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,10 +19,16 @@ import org.jspecify.annotations.Nullable;
 public final class ApiSchemas {
     private static final String REFERENCE = "#/components/schemas/";
     /** The job specification is not a record: it keeps fields that Steppe does not know. */
-    private static final ObjectNode JOB_SPECIFICATION = resource("schemas.json");
+    private static final ObjectNode JOB_SPECIFICATION = resource("job-specification.json");
 
-    private final ObjectNode named = object().setAll(JOB_SPECIFICATION);
+    private final ObjectNode named = resource("schemas.json").setAll(JOB_SPECIFICATION.deepCopy());
     private final Set<Class<?>> described = new HashSet<>();
+
+    /** Begins with the schemas of jobs. */
+    public ApiSchemas() {
+        addFields((ObjectNode) named.get("Job"), ApiJob.class);
+        described.add(ApiJob.class);
+    }
 
     private static ObjectNode resource(String name) {
         try (InputStream in = Objects.requireNonNull(ApiSchemas.class.getResourceAsStream(name), name)) {
@@ -84,6 +91,8 @@ public final class ApiSchemas {
         for (Component component : Component.allOf(type)) {
             if (component.isUnwrapped()) {
                 addFields(schema, component.accessor().getReturnType());
+            } else if (component.accessor().isAnnotationPresent(JsonValue.class)) {
+                schema.setAll(field(component));
             } else {
                 schema.withObjectProperty("properties").set(component.field(), field(component));
                 if (!component.isNullable()) {

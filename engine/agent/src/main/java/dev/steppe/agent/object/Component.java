@@ -57,6 +57,15 @@ record Component(String field, Method accessor, Type type, boolean isNullable, b
         return field.toString();
     }
 
+    @Nullable
+    Object valueIn(Object record) {
+        try {
+            return accessor.invoke(record);
+        } catch (ReflectiveOperationException fault) {
+            throw new IllegalStateException(accessor + " cannot be called", fault);
+        }
+    }
+
     boolean isOmitted() {
         return accessor.isAnnotationPresent(Omitted.class);
     }

@@ -2,12 +2,11 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Prefixes;
@@ -36,15 +35,15 @@ final class AllocationRoutes {
 
     static List<Route> routes() {
         return List.of(
-                Route.read("/v1/allocations", "lists allocations", "AllocationStub[]", AllocationRoutes::list)
+                Route.read("/v1/allocations", "lists allocations", ApiAllocation.Stub[].class, AllocationRoutes::list)
                         .shared()
                         .with("prefix", "resources", "task_states", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/allocation/{id}", "shows an allocation", "Allocation", AllocationRoutes::show),
+                Route.read("/v1/allocation/{id}", "shows an allocation", ApiAllocation.class, AllocationRoutes::show),
                 Route.write(
                                 "PUT",
                                 "/v1/allocation/{id}/stop",
                                 "stops an allocation and replaces it",
-                                "AllocationStopped",
+                                ApiAllocation.Stopped.class,
                                 AllocationRoutes::stop)
                         .with("no_shutdown_delay", "reschedule"));
     }
@@ -68,23 +67,14 @@ final class AllocationRoutes {
                             .filter(row -> prefix.matches(row.id()));
                     AllocationWriter writer = new AllocationWriter(state.rows());
                     return new Listing<Allocation>(
-                                    "Allocation",
+                                    ApiAllocation.class,
                                     row -> Listing.place(row.id().term())
                                             + Listing.place(row.id().sequence()),
-                                    row -> stub(writer, row, hasResources, hasTaskStates),
+                                    row -> writer.stub(row, hasResources, hasTaskStates),
                                     writer::allocation)
                             .write(rows, call.query());
                 },
                 Table.ALLOCATIONS);
-    }
-
-    private static ObjectNode stub(
-            AllocationWriter writer, Allocation row, boolean hasResources, boolean hasTaskStates) {
-        ObjectNode stub = writer.stub(row);
-        if (hasResources) {
-            stub.set("AllocatedResources", writer.allocatedResources(row));
-        }
-        return hasTaskStates ? stub : stub.putNull("TaskStates");
     }
 
     private static @Nullable Allocation named(Call call, RegionState state) {
@@ -120,9 +110,8 @@ final class AllocationRoutes {
         Command command = new Command.MarkAllocations(List.of(row.id()), migrate, Evaluation.Trigger.ALLOC_STOP);
         return call.region().propose(command).thenApply(done -> {
             long evaluation = done.evaluationOf(row.slot().job());
-            ObjectNode node = JsonNodeFactory.instance.objectNode();
-            node.put("EvalID", call.region().ids().evaluationText(evaluation));
-            return new Written(done.index(), node.put("Index", done.index()));
+            String evalId = call.region().ids().evaluationText(evaluation);
+            return new Written(done.index(), new ApiAllocation.Stopped(evalId, done.index()));
         });
     }
 }

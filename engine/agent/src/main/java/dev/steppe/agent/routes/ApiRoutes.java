@@ -1,6 +1,7 @@
 package dev.steppe.agent.routes;
 
 import dev.steppe.agent.http.ApiPaths;
+import dev.steppe.agent.object.ApiEvent;
 import dev.steppe.agent.routing.OpenApi;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.RouteTable;
@@ -78,7 +79,7 @@ final class ApiRoutes {
                 "/v1/event/stream",
                 "follows changes, one line of JSON for each log entry",
                 List.of("topic", "index"),
-                "EventLine",
+                ApiEvent.Line.class,
                 new Route.Streaming((call, exchange) -> Objects.requireNonNull(
                                 streams.get(call.region().name()))
                         .subscribe(call, exchange))));

@@ -4,8 +4,8 @@ import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
@@ -46,7 +46,7 @@ final class ChildRoutes {
                                 "PUT",
                                 "/v1/job/{job}/dispatch",
                                 "starts a child of a parameterized job, once for each idempotency_token",
-                                "JobDispatched",
+                                ApiJob.Dispatched.class,
                                 this::dispatch)
                         .reading(
                                 JobWrites.JOB_ID,
@@ -59,7 +59,7 @@ final class ChildRoutes {
                         "PUT",
                         "/v1/job/{job}/periodic/force",
                         "starts a child of a periodic job now",
-                        "JobWritten",
+                        ApiJob.Changed.class,
                         this::launch));
     }
 
@@ -90,11 +90,9 @@ final class ChildRoutes {
 
         Written written(Region region) {
             JobVersion row = done.state().view().job(key);
-            ObjectNode node = JobWrites.outcome(region, key, done, done.evaluationOf(key));
-            node.put("DispatchedJobID", key.id());
-            node.put(
-                    "JobCreateIndex", row == null ? done.index() : row.indexes().createIndex());
-            return new Written(done.index(), node);
+            ApiJob.Changed change = JobWrites.outcome(region, key, done, done.evaluationOf(key));
+            long createIndex = row == null ? done.index() : row.indexes().createIndex();
+            return new Written(done.index(), new ApiJob.Dispatched(change, key.id(), createIndex));
         }
     }
 

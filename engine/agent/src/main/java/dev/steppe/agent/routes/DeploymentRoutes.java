@@ -3,12 +3,12 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.DeploymentWriter;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiDeployment;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.JsonList;
@@ -51,15 +51,15 @@ final class DeploymentRoutes {
 
     static List<Route> routes() {
         return List.of(
-                Route.read("/v1/deployments", "lists deployments", "Deployment[]", DeploymentRoutes::list)
+                Route.read("/v1/deployments", "lists deployments", ApiDeployment[].class, DeploymentRoutes::list)
                         .shared()
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/deployment/{id}", "shows a deployment", "Deployment", DeploymentRoutes::show)
+                Route.read("/v1/deployment/{id}", "shows a deployment", ApiDeployment.class, DeploymentRoutes::show)
                         .shared(),
                 Route.read(
                                 "/v1/deployment/allocations/{id}",
                                 "lists what a deployment placed",
-                                "AllocationStub[]",
+                                ApiAllocation.Stub[].class,
                                 DeploymentRoutes::allocations)
                         .shared(),
                 change("fail", "fails a deployment", DeploymentRoutes::fail),
@@ -73,7 +73,7 @@ final class DeploymentRoutes {
     }
 
     private static Route change(String verb, String summary, Function<Call, CompletionStage<Written>> write) {
-        return Route.write("PUT", "/v1/deployment/" + verb + "/{id}", summary, "DeploymentWritten", write)
+        return Route.write("PUT", "/v1/deployment/" + verb + "/{id}", summary, ApiDeployment.Changed.class, write)
                 .reading(Field.ofPath("DeploymentID", "id"));
     }
 
@@ -96,7 +96,8 @@ final class DeploymentRoutes {
                         }
                     }
                     DeploymentWriter writer = new DeploymentWriter(state.rows());
-                    return Listing.<Deployment>of("Deployment", row -> Listing.place(row.id()), writer::deployment)
+                    return Listing.<Deployment>of(
+                                    ApiDeployment.class, row -> Listing.place(row.id()), writer::deployment)
                             .write(rows.stream(), call.query());
                 },
                 Table.DEPLOYMENTS);
@@ -159,13 +160,13 @@ final class DeploymentRoutes {
                     && job.indexes().jobModifyIndex() == outcome.index()) {
                 revertedTo = job.specVersion();
             }
-            ObjectNode node = JsonNodeFactory.instance.objectNode();
-            node.put("EvalID", call.region().ids().evaluationText(evaluation));
-            node.put("EvalCreateIndex", Evaluation.indexOf(evaluation));
-            node.put("DeploymentModifyIndex", after == null ? index : after.modifyIndex());
-            node.put("RevertedJobVersion", revertedTo);
-            node.put("Index", index);
-            return new Written(index, node);
+            ApiDeployment.Changed change = new ApiDeployment.Changed(
+                    call.region().ids().evaluationText(evaluation),
+                    Evaluation.indexOf(evaluation),
+                    after == null ? index : after.modifyIndex(),
+                    revertedTo,
+                    index);
+            return new Written(index, change);
         });
     }
 

@@ -8,6 +8,7 @@ import dev.steppe.agent.api.EvaluationWriter;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.filter.Filter;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.object.ApiEvaluation;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
@@ -65,7 +66,7 @@ final class EvaluationRoutes {
                 Route.read(
                                 "/v1/evaluation/{id}/allocations",
                                 "lists what an evaluation placed",
-                                "AllocationStub[]",
+                                ApiAllocation.Stub[].class,
                                 EvaluationRoutes::allocations)
                         .shared());
     }

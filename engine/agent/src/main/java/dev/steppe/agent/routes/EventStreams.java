@@ -3,10 +3,6 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.DeploymentWriter;
 import dev.steppe.agent.api.EvaluationWriter;
@@ -19,7 +15,7 @@ import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.agent.http.RequestRefused;
-import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiEvent;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.state.Region;
@@ -62,9 +58,6 @@ final class EventStreams {
     private final List<Subscriber> subscribers = new ArrayList<>();
     private long restoreIndex;
 
-    /** An event; {@code keys} are other ids by which it can be asked for. */
-    private record Event(long index, String topic, String key, List<String> keys, ObjectNode json) {}
-
     /** A client; {@code topics} are the wanted keys by topic. */
     private record Subscriber(Stream stream, String namespace, Map<String, List<String>> topics) {
         /** Sends a line; false if the client reads too slowly, and its stream was ended. */
@@ -76,18 +69,17 @@ final class EventStreams {
             return isTaken;
         }
 
-        private boolean wants(Event event) {
-            boolean isNamed = namespace.equals("*")
-                    || event.topic().equals("Node")
-                    || namespace.equals(event.json().path("Namespace").asText());
+        private boolean wants(ApiEvent event) {
+            boolean isNamed =
+                    namespace.equals("*") || event.topic().equals("Node") || namespace.equals(event.namespace());
             return isNamed && (wants(event, topics.get("*")) || wants(event, topics.get(event.topic())));
         }
 
-        private static boolean wants(Event event, @Nullable List<String> keys) {
+        private static boolean wants(ApiEvent event, @Nullable List<String> keys) {
             return keys != null
                     && (keys.contains("*")
                             || keys.contains(event.key())
-                            || event.keys().stream().anyMatch(keys::contains));
+                            || event.filterKeys().stream().anyMatch(keys::contains));
         }
     }
 
@@ -157,24 +149,22 @@ final class EventStreams {
             views.remove();
         }
         if (!subscribers.isEmpty()) {
-            List<Event> events = events(view);
+            List<ApiEvent> events = events(view);
             subscribers.removeIf(subscriber -> !send(subscriber, events));
         }
     }
 
     /** Sends one line for each log entry; false if the client reads too slowly, and its stream was ended. */
-    private static boolean send(Subscriber subscriber, List<Event> events) {
-        TreeMap<Long, ArrayNode> byIndex = new TreeMap<>();
-        for (Event event : events) {
+    private static boolean send(Subscriber subscriber, List<ApiEvent> events) {
+        TreeMap<Long, List<ApiEvent>> byIndex = new TreeMap<>();
+        for (ApiEvent event : events) {
             if (subscriber.wants(event)) {
-                byIndex.computeIfAbsent(event.index(), unused -> JsonNodeFactory.instance.arrayNode())
-                        .add(event.json());
+                byIndex.computeIfAbsent(event.index(), unused -> new ArrayList<>())
+                        .add(event);
             }
         }
-        for (Map.Entry<Long, ArrayNode> entry : byIndex.entrySet()) {
-            ObjectNode line = JsonNodeFactory.instance.objectNode().put("Index", entry.getKey());
-            line.set("Events", entry.getValue());
-            byte[] json = Answers.jsonBytes(line, false);
+        for (Map.Entry<Long, List<ApiEvent>> entry : byIndex.entrySet()) {
+            byte[] json = Answers.jsonBytes(new ApiEvent.Line(entry.getKey(), entry.getValue()), false);
             byte[] withEnd = Arrays.copyOf(json, json.length + 1);
             withEnd[json.length] = '\n';
             if (!subscriber.take(Content.of(withEnd))) {
@@ -185,90 +175,43 @@ final class EventStreams {
     }
 
     /** The changes between a view and the one before it. */
-    private List<Event> events(StateView view) {
+    private List<ApiEvent> events(StateView view) {
         RegionRows now = region.feed().state().rows();
         RegionRows rows = new RegionRows(now.region(), view, now.ids(), now.times());
         Journal journal = view.journal();
         long since = journal.sinceIndex();
-        List<Event> events = new ArrayList<>();
+        List<ApiEvent> events = new ArrayList<>();
         for (JobKey key : journal.jobs()) {
             JobVersion row = new JobWriter(rows).newest(key);
             if (row != null && row.indexes().jobModifyIndex() > since) {
-                String type = row.stopped() ? "JobDeregistered" : "JobRegistered";
-                events.add(event(
-                        row.indexes().jobModifyIndex(),
-                        "Job",
-                        type,
-                        key.id(),
-                        key,
-                        List.of(),
-                        new JobWriter(rows).job(row)));
+                events.add(ApiEvent.ofJob(row, new JobWriter(rows).job(row)));
             }
         }
         for (long id : journal.evaluations()) {
             Evaluation row = view.evaluation(id);
             if (row != null && row.modifyIndex() > since) {
-                ObjectNode json = (ObjectNode) ApiJson.tree(new EvaluationWriter(rows).evaluation(row));
-                events.add(ofJob(row.modifyIndex(), "Evaluation", "EvaluationUpdated", row.job(), json));
+                events.add(ApiEvent.of(new EvaluationWriter(rows).evaluation(row)));
             }
         }
         AllocationWriter allocations = new AllocationWriter(rows);
         for (AllocationId id : ReportedTasks.changedAllocations(view)) {
             Allocation row = view.allocation(id);
-            long index = row == null ? 0 : allocations.modifyIndex(row);
-            if (row != null && index > since) {
-                String type = row.createIndex() == index ? "PlanResult" : "AllocationUpdated";
-                ObjectNode json = allocations.stub(row);
-                json.set("AllocatedResources", allocations.allocatedResources(row));
-                events.add(ofJob(index, "Allocation", type, row.slot().job(), json));
+            if (row != null && allocations.modifyIndex(row) > since) {
+                events.add(ApiEvent.of(allocations.stub(row, true, true)));
             }
         }
         for (long id : journal.deployments()) {
             Deployment row = view.deployment(id);
             if (row != null && row.modifyIndex() > since) {
-                ObjectNode json = new DeploymentWriter(rows).deployment(row);
-                events.add(ofJob(row.modifyIndex(), "Deployment", "DeploymentStatusUpdate", row.job(), json));
+                events.add(ApiEvent.of(new DeploymentWriter(rows).deployment(row)));
             }
         }
-        nodes(rows, events);
-        return events;
-    }
-
-    private static void nodes(RegionRows rows, List<Event> events) {
-        long since = rows.view().journal().sinceIndex();
-        for (int ordinal : rows.view().journal().nodeOrdinals()) {
-            NodeRow row = rows.view().nodeAt(ordinal);
+        for (int ordinal : journal.nodeOrdinals()) {
+            NodeRow row = view.nodeAt(ordinal);
             if (row.modifyIndex() > since) {
-                JsonNode json = ApiJson.tree(new NodeWriter(rows).node(row));
-                String type = row.createIndex() > since ? "NodeRegistration" : "NodeEvent";
-                events.add(
-                        event(row.modifyIndex(), "Node", type, json.path("ID").asText(), null, List.of(), json));
+                events.add(ApiEvent.of(new NodeWriter(rows).node(row), row.createIndex() > since, row.modifyIndex()));
             }
         }
-    }
-
-    private static Event ofJob(long index, String topic, String type, JobKey job, ObjectNode json) {
-        List<String> keys = List.of(job.id(), json.path("DeploymentID").asText());
-        return event(index, topic, type, json.path("ID").asText(), job, keys, json);
-    }
-
-    private static Event event(
-            long index,
-            String topic,
-            String type,
-            String key,
-            @Nullable JobKey job,
-            List<String> keys,
-            JsonNode payload) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("Topic", topic);
-        json.put("Type", type);
-        json.put("Key", key);
-        json.put("Namespace", job == null ? "" : job.namespace());
-        ArrayNode filterKeys = json.putArray("FilterKeys");
-        keys.stream().filter(one -> !one.isEmpty()).forEach(filterKeys::add);
-        json.put("Index", index);
-        json.putObject("Payload").set(topic, payload);
-        return new Event(index, topic, key, keys, json);
+        return events;
     }
 }

@@ -3,11 +3,9 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.SearchResult;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
@@ -21,6 +19,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.state.StateContent;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,13 +38,13 @@ final class FuzzySearch {
 
     private final String text;
     private final String namespace;
-    private final Map<String, ArrayNode> matches = new TreeMap<>();
+    private final Map<String, List<SearchResult.Match>> matches = new TreeMap<>();
 
     private FuzzySearch(String text, String namespace) {
         this.text = text.toLowerCase(Locale.ROOT);
         this.namespace = namespace;
         for (String kind : KINDS) {
-            matches.put(kind, JsonNodeFactory.instance.arrayNode());
+            matches.put(kind, new ArrayList<>());
         }
     }
 
@@ -53,7 +53,7 @@ final class FuzzySearch {
                         "PUT",
                         "/v1/search/fuzzy",
                         "finds rows by a part of their name",
-                        "FuzzyResult",
+                        SearchResult.Fuzzy.class,
                         FuzzySearch::answer)
                 .reading(Field.text("Text"), Field.text("Context"), SearchRoutes.ALLOW_STALE);
     }
@@ -69,29 +69,24 @@ final class FuzzySearch {
         FuzzySearch search = new FuzzySearch(text, call.query().namespace());
         search.addJobs(state);
         search.addNodes(state);
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        ObjectNode found = node.putObject("Matches");
-        ObjectNode truncations = node.putObject("Truncations");
+        Map<String, List<SearchResult.Match>> found = new LinkedHashMap<>();
+        Map<String, Boolean> truncations = new LinkedHashMap<>();
         search.matches.forEach((kind, rows) -> {
             if (context.equals("all") || context.equals(kind)) {
                 truncations.put(kind, rows.size() > MATCHES_MAX);
-                while (rows.size() > MATCHES_MAX) {
-                    rows.remove(rows.size() - 1);
-                }
-                found.set(kind, rows);
+                found.put(kind, rows.subList(0, Math.min(rows.size(), MATCHES_MAX)));
             }
         });
         long index = state.view().index();
-        return CompletableFuture.completedFuture(new Written(index, node.put("Index", index)));
+        return CompletableFuture.completedFuture(new Written(index, new SearchResult.Fuzzy(found, truncations, index)));
     }
 
     private void add(String kind, String name, String... scope) {
-        ArrayNode rows = matches.get(kind);
+        List<SearchResult.Match> rows = matches.get(kind);
         if (rows != null
                 && rows.size() <= MATCHES_MAX
                 && name.toLowerCase(Locale.ROOT).contains(text)) {
-            ArrayNode path = rows.addObject().put("ID", name).putArray("Scope");
-            List.of(scope).forEach(path::add);
+            rows.add(new SearchResult.Match(name, List.of(scope)));
         }
     }
 

@@ -3,19 +3,21 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.Children;
 import dev.steppe.agent.api.DeploymentWriter;
+import dev.steppe.agent.api.DiffWriter;
 import dev.steppe.agent.api.EvaluationWriter;
-import dev.steppe.agent.api.JobDiff;
 import dev.steppe.agent.api.JobProgress;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiDeployment;
+import dev.steppe.agent.object.ApiEvaluation;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.JobDiff;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.JsonList;
 import dev.steppe.agent.routing.Listing;
@@ -38,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -49,51 +52,65 @@ final class JobReads {
 
     static List<Route> routes() {
         return List.of(
-                Route.read("/v1/jobs", "lists jobs", "JobStub[]", JobReads::list)
-                        .shared()
-                        .with("prefix", "filter", "per_page", "next_token", "reverse", "meta"),
-                Route.read("/v1/node/pool/{pool}/jobs", "lists the jobs of a node pool", "JobStub[]", JobReads::list)
-                        .shared()
-                        .with("prefix", "filter", "per_page", "next_token", "reverse", "meta"),
+                listing("/v1/jobs", "lists jobs"),
+                listing("/v1/node/pool/{pool}/jobs", "lists the jobs of a node pool"),
                 Route.read(
                                 "/v1/job/{job}",
                                 "shows a job",
-                                "Job",
+                                ApiJob.class,
                                 ofJob((state, row) -> writer(state).job(row)))
                         .shared(),
                 Route.read(
                                 "/v1/job/{job}/summary",
                                 "counts the allocations of a job",
-                                "JobSummary",
+                                ApiJob.Summary.class,
                                 ofJob((state, row) -> writer(state).summary(row, new Children(state.view()))))
                         .shared(),
                 Route.read(
                                 "/v1/job/{job}/versions",
                                 "lists versions, with differences",
-                                "JobVersions",
+                                ApiJob.Versions.class,
                                 JobReads::versions)
                         .shared()
                         .with("diffs", "diff_version", "diff_tag"),
                 Route.read(
                                 "/v1/job/{job}/actions",
                                 "lists the actions of a job",
-                                "JobAction[]",
+                                ApiJob.Action[].class,
                                 ofJob((state, row) -> actions(row)))
                         .shared(),
-                Route.read("/v1/job/{job}/allocations", "lists allocations", "AllocationStub[]", JobReads::allocations)
+                Route.read(
+                                "/v1/job/{job}/allocations",
+                                "lists allocations",
+                                ApiAllocation.Stub[].class,
+                                JobReads::allocations)
                         .shared()
                         .with("all"),
-                Route.read("/v1/job/{job}/evaluations", "lists evaluations", "Evaluation[]", JobReads::evaluations)
+                Route.read(
+                                "/v1/job/{job}/evaluations",
+                                "lists evaluations",
+                                ApiEvaluation[].class,
+                                JobReads::evaluations)
                         .shared(),
-                Route.read("/v1/job/{job}/deployments", "lists deployments", "Deployment[]", JobReads::deployments)
+                Route.read(
+                                "/v1/job/{job}/deployments",
+                                "lists deployments",
+                                ApiDeployment[].class,
+                                JobReads::deployments)
                         .shared()
                         .with("all"),
                 Route.read(
                                 "/v1/job/{job}/deployment",
                                 "shows the latest deployment, or null",
-                                "Deployment",
+                                ApiDeployment.class,
                                 JobReads::deployment)
                         .shared());
+    }
+
+    private static Route listing(String path, String summary) {
+        return Route.read(path, summary, ApiJob.Stub[].class, JobReads::list)
+                .shared()
+                .with("prefix", "filter", "per_page", "next_token", "reverse", "meta");
     }
 
     private static JobWriter writer(RegionState state) {
@@ -107,22 +124,16 @@ final class JobReads {
                     JobWriter writer = writer(state);
                     Children children = new Children(state.view());
                     return new Listing<JobVersion>(
-                                    "Job",
+                                    ApiJob.class,
                                     row -> place(row.key()),
-                                    row -> stub(writer.stub(row, children), row, call.query()),
+                                    row -> writer.stub(
+                                            row, children, call.query().flag("meta")),
                                     writer::job)
                             .write(jobs(call, state).stream(), call.query());
                 },
                 Table.JOBS,
                 Table.ALLOCATIONS,
                 Table.EVALUATIONS);
-    }
-
-    private static JsonNode stub(ObjectNode stub, JobVersion row, Query query) {
-        if (query.flag("meta")) {
-            row.spec().meta().forEach(stub.putObject("Meta")::put);
-        }
-        return stub;
     }
 
     private static String place(JobKey key) {
@@ -150,7 +161,7 @@ final class JobReads {
     }
 
     /** Reads the job that the path names. */
-    private static BiFunction<Call, RegionState, Found> ofJob(BiFunction<RegionState, JobVersion, JsonNode> body) {
+    private static BiFunction<Call, RegionState, Found> ofJob(BiFunction<RegionState, JobVersion, ?> body) {
         return (call, state) -> {
             JobVersion row = writer(state).newest(call.job());
             if (row == null) {
@@ -163,17 +174,13 @@ final class JobReads {
         };
     }
 
-    private static JsonNode actions(JobVersion row) {
-        ArrayNode list = JsonNodeFactory.instance.arrayNode();
+    private static List<ApiJob.Action> actions(JobVersion row) {
+        List<ApiJob.Action> list = new ArrayList<>();
         for (TaskGroup group : row.spec().groups()) {
             for (Task task : group.tasks()) {
                 for (TaskAction action : TaskAction.of(task)) {
-                    ObjectNode entry = list.addObject()
-                            .put("Name", action.name())
-                            .put("TaskGroupName", group.name())
-                            .put("TaskName", task.name())
-                            .put("Command", action.command());
-                    action.arguments().forEach(entry.putArray("Args")::add);
+                    list.add(new ApiJob.Action(
+                            action.name(), group.name(), task.name(), action.command(), action.arguments()));
                 }
             }
         }
@@ -186,17 +193,14 @@ final class JobReads {
             return Found.nothing(state, Table.JOBS, "job versions not found");
         }
         long index = last(versions, row -> row.indexes().modifyIndex());
-        return Found.ofJob(call.job(), index, () -> {
-            ObjectNode node = JsonNodeFactory.instance.objectNode();
-            ArrayNode list = node.putArray("Versions");
-            versions.forEach(row -> list.add(writer(state).job(row)));
-            if (call.query().flag("diffs") || namesBase(call.query())) {
-                differences(node.putArray("Diffs"), versions, call.query());
-            } else {
-                node.putNull("Diffs");
-            }
-            return node.put("Index", index);
-        });
+        boolean withDiffs = call.query().flag("diffs") || namesBase(call.query());
+        return Found.ofJob(
+                call.job(),
+                index,
+                () -> new ApiJob.Versions(
+                        versions.stream().<JsonNode>map(writer(state)::job).toList(),
+                        withDiffs ? differences(versions, call.query()) : null,
+                        index));
     }
 
     private static boolean namesBase(Query query) {
@@ -204,7 +208,7 @@ final class JobReads {
     }
 
     /** Each version against the one before it, or all against the one that the request names. */
-    private static void differences(ArrayNode list, List<JobVersion> versions, Query query) {
+    private static List<JobDiff> differences(List<JobVersion> versions, Query query) {
         String tag = query.text("diff_tag");
         long number = query.number("diff_version", -1, "Invalid diff_version");
         if (!tag.isEmpty() && number >= 0) {
@@ -219,10 +223,12 @@ final class JobReads {
             throw new RequestRefused(
                     BAD_REQUEST, tag.isEmpty() ? "version " + number + " not found" : "tag \"" + tag + "\" not found");
         }
+        List<JobDiff> diffs = new ArrayList<>();
         for (int i = 0; i < versions.size() - (base == null ? 1 : 0); i++) {
             Job before = base == null ? versions.get(i + 1).spec() : base;
-            list.add(JobDiff.of(before, versions.get(i).spec()));
+            diffs.add(DiffWriter.diff(before, versions.get(i).spec(), Map.of()));
         }
+        return diffs;
     }
 
     private static <T> long last(List<T> rows, ToLongFunction<T> index) {
@@ -233,7 +239,7 @@ final class JobReads {
     private static <T> Found rows(
             Call call, RegionState state, Table table, List<T> rows, ToLongFunction<T> index, Function<T, ?> write) {
         if (rows.isEmpty()) {
-            return Found.of(state, JsonNodeFactory.instance::arrayNode, table);
+            return Found.of(state, List::of, table);
         }
         return Found.ofJob(call.job(), last(rows, index), () -> {
             List<T> newestFirst = new ArrayList<>(rows);

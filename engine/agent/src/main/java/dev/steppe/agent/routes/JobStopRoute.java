@@ -5,6 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.ERROR;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
@@ -27,7 +28,7 @@ final class JobStopRoute {
     private JobStopRoute() {}
 
     static Route route() {
-        return Route.write("DELETE", "/v1/job/{job}", "stops a job", "JobWritten", JobStopRoute::stop)
+        return Route.write("DELETE", "/v1/job/{job}", "stops a job", ApiJob.Changed.class, JobStopRoute::stop)
                 .with("purge", "global", "eval_priority", "no_shutdown_delay");
     }
 

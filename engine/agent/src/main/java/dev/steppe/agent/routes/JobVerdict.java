@@ -2,10 +2,9 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
@@ -72,9 +71,7 @@ record JobVerdict(List<String> errors, List<String> warnings) {
 
     /** The response to a validation. */
     Written validation() {
-        ObjectNode body = JsonNodeFactory.instance.objectNode().put("DriverConfigValidated", true);
-        errors.forEach(body.putArray("ValidationErrors")::add);
-        return addTo(new Written(0, body.put("Error", String.join("\n", errors))));
+        return new Written(0, new ApiJob.Validation(true, errors, String.join("\n", errors), warningText()));
     }
 
     /** Ends the request if the job has errors. */
@@ -84,14 +81,15 @@ record JobVerdict(List<String> errors, List<String> warnings) {
         }
     }
 
-    /** Adds the warnings to those that {@code response} has. */
+    String warningText() {
+        return String.join("\n", warnings).strip();
+    }
+
+    /** Adds the warnings to those of the response to a submission. */
     Written addTo(Written response) {
-        if (response.body() instanceof ObjectNode body && !(warnings.isEmpty() && body.has("Warnings"))) {
-            body.put(
-                    "Warnings",
-                    (String.join("\n", warnings) + "\n" + body.path("Warnings").asText()).strip());
-        }
-        return response;
+        return warnings.isEmpty() || !(response.body() instanceof ApiJob.Changed body)
+                ? response
+                : new Written(response.index(), body.withWarnings((warningText() + "\n" + body.warnings()).strip()));
     }
 
     /** Steppe's client lists its drivers. A simulated node lists none, and takes every task. */

@@ -4,11 +4,11 @@ import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.PlanWriter;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.JobPlan;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Inputs;
@@ -107,11 +107,11 @@ final class JobWrites {
 
     private List<Route> submissions() {
         return List.of(
-                Route.write("PUT", "/v1/jobs", "submits a job", "JobWritten", this::submit)
+                Route.write("PUT", "/v1/jobs", "submits a job", ApiJob.Changed.class, this::submit)
                         .reading(JOB_FIELDS)
                         .reading(SUBMISSION_FIELDS)
                         .reading(PRESERVATION_FIELDS),
-                Route.write("PUT", "/v1/job/{job}", "submits a job", "JobWritten", this::submit)
+                Route.write("PUT", "/v1/job/{job}", "submits a job", ApiJob.Changed.class, this::submit)
                         .reading(JOB_FIELDS)
                         .reading(SUBMISSION_FIELDS)
                         .reading(PRESERVATION_FIELDS),
@@ -119,7 +119,7 @@ final class JobWrites {
                                 "PUT",
                                 "/v1/job/{job}/plan",
                                 "tells what a submission would do, and changes nothing",
-                                "JobPlan",
+                                JobPlan.class,
                                 this::plan)
                         .reading(JOB_FIELDS)
                         .reading(PRESERVATION_FIELDS)
@@ -128,7 +128,7 @@ final class JobWrites {
                                 "PUT",
                                 "/v1/validate/job",
                                 "checks a job, and changes nothing",
-                                "JobValidation",
+                                ApiJob.Validation.class,
                                 this::validate)
                         .reading(JOB_FIELDS)
                         .reading(UNSTORED_SOURCE));
@@ -140,7 +140,7 @@ final class JobWrites {
                                 "PUT",
                                 "/v1/job/{job}/revert",
                                 "submits an earlier version again",
-                                "JobWritten",
+                                ApiJob.Changed.class,
                                 this::revert)
                         .reading(JOB_ID, Field.number("JobVersion"), Field.number("EnforcePriorVersion"))
                         .reading(
@@ -150,10 +150,15 @@ final class JobWrites {
                                 "PUT",
                                 "/v1/job/{job}/stable",
                                 "makes a version stable, or not",
-                                "JobWritten",
+                                ApiJob.Changed.class,
                                 JobWrites::stable)
                         .reading(JOB_ID, Field.number("JobVersion"), Field.flag("Stable")),
-                Route.write("PUT", "/v1/job/{job}/evaluate", "evaluates a job now", "JobWritten", this::evaluate)
+                Route.write(
+                                "PUT",
+                                "/v1/job/{job}/evaluate",
+                                "evaluates a job now",
+                                ApiJob.Changed.class,
+                                this::evaluate)
                         .reading(JOB_ID, Field.object("EvalOptions", Field.flag("ForceReschedule"))));
     }
 
@@ -323,10 +328,10 @@ final class JobWrites {
         return (job.multiregion() == null ? region.commit(message) : rollOut(region, job.key(), message))
                 .thenCompose(done -> {
                     long evaluation = job.lineage().isParent() ? 0 : newEvaluation(done, job.key(), before.index());
-                    ObjectNode outcome = outcome(region, job.key(), done, evaluation);
+                    ApiJob.Changed outcome = outcome(region, job.key(), done, evaluation);
                     return SubmissionRoutes.keep(region, job.key(), done, source)
-                            .thenApply(warning ->
-                                    new Written(Math.max(1, done.index()), outcome.put("Warnings", warning)));
+                            .thenApply(
+                                    warning -> new Written(Math.max(1, done.index()), outcome.withWarnings(warning)));
                 });
     }
 
@@ -389,24 +394,22 @@ final class JobWrites {
 
     /** No evaluation was created. */
     static Written unchanged(long jobModifyIndex, long index) {
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("EvalID", "").put("EvalCreateIndex", 0).put("JobModifyIndex", jobModifyIndex);
-        return new Written(index, node.put("Warnings", "").put("Index", index));
+        return new Written(index, new ApiJob.Changed("", 0, jobModifyIndex, "", index));
     }
 
     static Written written(Region region, JobKey key, Done done, long evaluation) {
         return new Written(Math.max(1, done.index()), outcome(region, key, done, evaluation));
     }
 
-    static ObjectNode outcome(Region region, JobKey key, Done done, long evaluation) {
+    static ApiJob.Changed outcome(Region region, JobKey key, Done done, long evaluation) {
         JobVersion row = new JobWriter(done.state().rows()).newest(key);
         long index = Math.max(done.index(), 1);
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("EvalID", region.ids().evaluationText(evaluation));
-        node.put("EvalCreateIndex", Evaluation.indexOf(evaluation));
-        node.put("JobModifyIndex", row == null ? index : row.indexes().jobModifyIndex());
-        node.put("Warnings", "");
-        return node.put("Index", index);
+        return new ApiJob.Changed(
+                region.ids().evaluationText(evaluation),
+                Evaluation.indexOf(evaluation),
+                row == null ? index : row.indexes().jobModifyIndex(),
+                /* warnings= */ "",
+                index);
     }
 
     private CompletionStage<Written> plan(Call call) {
@@ -433,13 +436,13 @@ final class JobWrites {
         }
         JobVersion current = state.view().job(job.key());
         job = current == null ? job : Interpolation.successor(current.spec(), job);
-        ObjectNode plan = new PlanWriter(state.rows()).plan(run, current, job, wallClock.getAsLong());
-        if (!options.path("Diff").asBoolean(true)) {
-            plan.putNull("Diff");
-        }
-        plan.put("CheckIndex", checkIndex(state.view(), job.key()));
-        return CompletableFuture.completedFuture(
-                submitted.verdict().addTo(new Written(state.view().index(), plan)));
+        PlanWriter.Options added = new PlanWriter.Options(
+                options.path("Diff").asBoolean(true),
+                submitted.verdict().warningText(),
+                checkIndex(state.view(), job.key()),
+                wallClock.getAsLong());
+        JobPlan plan = new PlanWriter(state.rows()).plan(run, current, job, added);
+        return CompletableFuture.completedFuture(new Written(state.view().index(), plan));
     }
 
     /** What {@code CheckIndexes} of a later submission must have for this region. */

@@ -3,8 +3,9 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
@@ -24,12 +25,10 @@ import java.util.concurrent.CompletionStage;
 final class ParseRoute {
     static final String PATH = "/v1/jobs/parse";
 
-    private static final ObjectMapper MAPPER = new ObjectMapper();
-
     private ParseRoute() {}
 
     static Route route() {
-        return Route.write("PUT", PATH, "turns a job file in HCL into a job in JSON", "Job", ParseRoute::parse)
+        return Route.write("PUT", PATH, "turns a job file in HCL into a job in JSON", ApiJob.class, ParseRoute::parse)
                 .reading(Field.text("JobHCL"), Field.text("Variables"), Field.flag("Canonicalize"));
     }
 
@@ -48,8 +47,8 @@ final class ParseRoute {
         }
         try {
             JsonNode job = body.path("Canonicalize").asBoolean()
-                    ? MAPPER.readTree(JobDocumentWriter.write(accepted.job()))
-                    : MAPPER.readTree(accepted.document()).path("Job");
+                    ? ApiJson.MAPPER.readTree(JobDocumentWriter.write(accepted.job()))
+                    : ApiJson.MAPPER.readTree(accepted.document()).path("Job");
             return CompletableFuture.completedFuture(new Written(0, job));
         } catch (IOException | OperatingFault e) {
             throw new IllegalStateException("a document that was written cannot be read", e);

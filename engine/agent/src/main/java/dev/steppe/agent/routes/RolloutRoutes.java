@@ -2,16 +2,15 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiRollout;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.Region;
 import dev.steppe.gateway.GatewayMessage;
-import dev.steppe.jobspec.PublicIds;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
@@ -21,8 +20,6 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
-import dev.steppe.model.rollout.RolloutReport;
-import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -49,7 +46,7 @@ final class RolloutRoutes {
                 "GET",
                 "/v1/rollout/{job}",
                 "shows the newest rollout of a job in all regions",
-                "Rollout",
+                ApiRollout.class,
                 call -> command(call, "status")));
         Map<String, String> verbs = new TreeMap<>();
         verbs.put("hold", "pauses a rollout, whatever its regions wait for");
@@ -57,13 +54,13 @@ final class RolloutRoutes {
         verbs.put("release", "ends the wait for approvals, time or other regions");
         verbs.put("abort", "fails a rollout in all regions that have not completed it");
         verbs.forEach((verb, summary) -> routes.add(
-                Route.write("PUT", "/v1/rollout/{job}/" + verb, summary, "Rollout", call -> command(call, verb))
+                Route.write("PUT", "/v1/rollout/{job}/" + verb, summary, ApiRollout.class, call -> command(call, verb))
                         .reading(Field.text("Region"))));
         routes.add(Route.write(
                 "PUT",
                 "/v1/rollout/{job}/retry",
                 "rolls the newest version out again in all regions",
-                "JobWritten",
+                ApiJob.Changed.class,
                 this::retry));
         return routes;
     }
@@ -78,30 +75,7 @@ final class RolloutRoutes {
                 .read(
                         requestId -> new GatewayMessage.CommandRollout(requestId, call.job(), verb, arguments),
                         GatewayMessage.Rollout.class)
-                .thenApply(rollout -> new Written(0, document(rollout)));
-    }
-
-    private static ObjectNode document(GatewayMessage.Rollout rollout) {
-        RolloutReport report = rollout.report();
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("Namespace", report.job().namespace())
-                .put("JobID", report.job().id());
-        node.put("ID", report.rolloutId()).put("JobVersion", report.version()).put("Problem", rollout.problem());
-        for (RegionPart part : report.regions()) {
-            node.withArrayProperty("Regions")
-                    .addObject()
-                    .put("Region", part.region())
-                    .put("Status", part.status())
-                    .put("StatusDescription", new PublicIds(part.region()).description(part.description()))
-                    .put("JobVersion", part.version())
-                    .put("Healthy", part.healthyCount())
-                    .put("Desired", part.desiredCount())
-                    .put("SinceMs", part.sinceMs())
-                    .put("DueMs", part.dueMs())
-                    .put("WaitsFor", part.waitsFor())
-                    .put("AgeMs", part.ageMs());
-        }
-        return node;
+                .thenApply(rollout -> new Written(0, ApiRollout.of(rollout.report(), rollout.problem())));
     }
 
     /** The version of the newest rollout. A region that never started it does not keep it; the first one does. */

@@ -3,13 +3,11 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import dev.steppe.agent.api.JobProgress;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.JobScale;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
@@ -56,13 +54,13 @@ final class ScalingRoutes {
                 Route.read(
                         "/v1/job/{job}/scale",
                         "shows the counts of groups, and who changed them",
-                        "JobScale",
+                        JobScale.class,
                         ScalingRoutes::show),
                 Route.write(
                                 "PUT",
                                 "/v1/job/{job}/scale",
                                 "changes the count of a group; without Count, only records an event",
-                                "JobWritten",
+                                ApiJob.Changed.class,
                                 this::scale)
                         .reading(
                                 Field.number("Count"),
@@ -85,32 +83,8 @@ final class ScalingRoutes {
         KeyValue row = ScalingHistory.storedFor(state.view(), job.key());
         long jobIndex = Math.max(
                 job.indexes().modifyIndex(), JobProgress.of(state.view(), job).modifyIndex());
-        return Found.ofJob(job.key(), row == null ? jobIndex : Math.max(jobIndex, row.modifyIndex()), () -> {
-            ObjectNode node = writer.scale(job);
-            ScalingHistory.of(state.view(), job.key()).groups().forEach((group, events) -> {
-                if (node.path("TaskGroups").path(group) instanceof ObjectNode status) {
-                    ArrayNode list = status.putArray("Events");
-                    events.forEach(event -> list.add(json(event, state)));
-                }
-            });
-            return node;
-        });
-    }
-
-    private static ObjectNode json(ScalingEvent event, RegionState state) {
-        ScalingEvent.Effect effect = event.effect();
-        String evaluation = effect.evalId() == 0
-                ? effect.publicEvalId()
-                : state.rows().ids().evaluationText(effect.evalId());
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("Count", event.count() == ScalingEvent.NO_COUNT ? null : Integer.valueOf(event.count()));
-        node.put("PreviousCount", event.previousCount())
-                .put("Error", event.isError())
-                .put("Message", event.message());
-        node.putRawValue("Meta", new RawValue(event.metaJson().isEmpty() ? "null" : event.metaJson()));
-        return node.put("Time", event.timeNs())
-                .put("EvalID", evaluation.isEmpty() ? null : evaluation)
-                .put("CreateIndex", effect.index());
+        return Found.ofJob(
+                job.key(), row == null ? jobIndex : Math.max(jobIndex, row.modifyIndex()), () -> writer.scale(job));
     }
 
     private CompletionStage<Written> scale(Call call) {
@@ -144,9 +118,8 @@ final class ScalingRoutes {
                         job.indexes().jobModifyIndex(),
                         call.region().feed().state().view().index()));
         return scaled.thenCompose(written -> {
-            ObjectNode outcome = (ObjectNode) Objects.requireNonNull(written.body());
-            ScalingEvent.Effect effect = new ScalingEvent.Effect(
-                    written.index(), 0, outcome.path("EvalID").asText());
+            ApiJob.Changed outcome = (ApiJob.Changed) Objects.requireNonNull(written.body());
+            ScalingEvent.Effect effect = new ScalingEvent.Effect(written.index(), 0, outcome.evalId());
             return CompletableFuture.completedFuture(event.applied(before, effect))
                     .thenComposeAsync(
                             whole -> add(call.region(), call.job(), group, whole, ATTEMPTS_MAX),
@@ -156,10 +129,10 @@ final class ScalingRoutes {
     }
 
     /** The group was scaled all the same. */
-    private static Written withWarning(Written written, ObjectNode outcome, Throwable fault) {
+    private static Written withWarning(Written written, ApiJob.Changed outcome, Throwable fault) {
         String warning =
                 "the scaling event is not kept: " + Answers.refused(fault).sentence();
-        return new Written(written.index(), outcome.put("Warnings", warning));
+        return new Written(written.index(), outcome.withWarnings(warning));
     }
 
     private ScalingEvent event(JsonNode body, int count) {

@@ -3,12 +3,10 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.SearchResult;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Prefixes;
@@ -22,8 +20,11 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateContent;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -48,7 +49,7 @@ final class SearchRoutes {
                         "PUT",
                         "/v1/search",
                         "finds rows by the beginning of their id",
-                        "SearchResult",
+                        SearchResult.class,
                         SearchRoutes::search)
                 .reading(Field.text("Prefix"), Field.text("Context"), ALLOW_STALE));
     }
@@ -60,13 +61,12 @@ final class SearchRoutes {
                 body.path("Context"),
                 Stream.concat(KINDS.stream(), NAMED_KINDS.stream()).toList());
         RegionState state = call.region().feed().state();
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        ObjectNode matches = node.putObject("Matches");
-        ObjectNode truncations = node.putObject("Truncations");
+        Map<String, List<String>> matches = new LinkedHashMap<>();
+        Map<String, Boolean> truncations = new LinkedHashMap<>();
         boolean isId = !prefix.isEmpty() && prefix.replace("-", "").chars().allMatch(HexFormat::isHexDigit);
         for (String kind : context.equals("all") ? KINDS : List.of(context)) {
             if (isId || kind.equals("jobs") || NAMED_KINDS.contains(kind)) {
-                ArrayNode found = matches.putArray(kind);
+                List<String> found = new ArrayList<>();
                 if (kind.equals("jobs")) {
                     jobs(call, state, prefix, found);
                 } else if (NAMED_KINDS.contains(kind)) {
@@ -78,13 +78,11 @@ final class SearchRoutes {
                     rows(kind, Prefixes.of(prefix, call), call.query().namespace(), state, found);
                 }
                 truncations.put(kind, found.size() > MATCHES_MAX);
-                while (found.size() > MATCHES_MAX) {
-                    found.remove(found.size() - 1);
-                }
+                matches.put(kind, found.subList(0, Math.min(found.size(), MATCHES_MAX)));
             }
         }
         long index = state.view().index();
-        return CompletableFuture.completedFuture(new Written(index, node.put("Index", index)));
+        return CompletableFuture.completedFuture(new Written(index, new SearchResult(matches, truncations, index)));
     }
 
     /** The context that {@code field} names: one of {@code kinds}, or {@code all}. */
@@ -118,7 +116,7 @@ final class SearchRoutes {
         };
     }
 
-    private static void jobs(Call call, RegionState state, String prefix, ArrayNode found) {
+    private static void jobs(Call call, RegionState state, String prefix, List<String> found) {
         JobWriter writer = new JobWriter(state.rows());
         String namespace = call.query().namespace();
         StateContent content = state.view().content();
@@ -131,7 +129,7 @@ final class SearchRoutes {
         }
     }
 
-    private static void rows(String kind, IdPrefix prefix, String namespace, RegionState state, ArrayNode found) {
+    private static void rows(String kind, IdPrefix prefix, String namespace, RegionState state, List<String> found) {
         PublicIds ids = state.rows().ids();
         StateContent content = state.view().content();
         switch (kind) {

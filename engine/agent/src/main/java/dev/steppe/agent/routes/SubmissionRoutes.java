@@ -1,9 +1,7 @@
 package dev.steppe.agent.routes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.api.JobWriter;
+import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
@@ -36,7 +34,7 @@ final class SubmissionRoutes {
         return Route.read(
                         "/v1/job/{job}/submission",
                         "shows the file that a version was made of",
-                        "JobSubmission",
+                        ApiJob.Submission.class,
                         SubmissionRoutes::show)
                 .with("version");
     }
@@ -80,7 +78,8 @@ final class SubmissionRoutes {
         KeyValue row = version == null ? null : source(state.view(), versions, version);
         return version == null || row == null
                 ? Found.nothing(state, Table.KEY_VALUES, NO_SOURCE)
-                : Found.ofKey(row.key(), row.modifyIndex(), () -> submission(version, row));
+                : Found.ofKey(
+                        row.key(), row.modifyIndex(), () -> ApiJob.Submission.of(version, JobSource.TABLE.decode(row)));
     }
 
     /** The file of the version, or of another one with the same specification: one that was reverted to at level 1. */
@@ -94,17 +93,5 @@ final class SubmissionRoutes {
 
     private static @Nullable KeyValue source(StateView view, JobVersion version) {
         return JobSource.storedFor(view, version.key(), version.version());
-    }
-
-    private static JsonNode submission(JobVersion version, KeyValue row) {
-        JobSource source = JobSource.TABLE.decode(row);
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("Source", source.text()).put("Format", source.format());
-        ObjectNode flags = node.putObject("VariableFlags");
-        source.variableFlags().forEach(flags::put);
-        return node.put("Variables", source.variables())
-                .put("JobID", version.key().id())
-                .put("Namespace", version.key().namespace())
-                .put("JobModifyIndex", version.indexes().jobModifyIndex());
     }
 }

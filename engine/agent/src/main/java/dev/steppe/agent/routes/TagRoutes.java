@@ -3,9 +3,8 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
@@ -14,7 +13,6 @@ import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
-import dev.steppe.jobspec.Times;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.TagDetails;
 import dev.steppe.model.job.JobVersion;
@@ -35,13 +33,13 @@ final class TagRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.write("PUT", PATH, "names a version", "VersionTag", this::tag)
+                Route.write("PUT", PATH, "names a version", ApiJob.Tag.class, this::tag)
                         .reading(
                                 JobWrites.JOB_ID,
                                 Field.ofPath("Name", "tag"),
                                 Field.number("Version"),
                                 Field.text("Description")),
-                Route.write("DELETE", PATH, "removes a name", "VersionTag", TagRoutes::untag));
+                Route.write("DELETE", PATH, "removes a name", ApiJob.Tag.class, TagRoutes::untag));
     }
 
     private CompletionStage<Written> tag(Call call) {
@@ -53,13 +51,9 @@ final class TagRoutes {
                 new TagDetails(call.path("tag"), new Description(body).remark("Description"), wallClock.getAsLong());
         Command.TagVersion tag = new Command.TagVersion(call.job(), version, details.name());
         Write row = TagDetails.TABLE.put(new JobSource.Key(call.job(), version), details, Command.ANY_INDEX);
-        return call.region().propose(tag, row).thenApply(done -> {
-            ObjectNode node = JsonNodeFactory.instance
-                    .objectNode()
-                    .put("Name", details.name())
-                    .put("Description", details.description());
-            return new Written(done.index(), node.put("TaggedTime", details.timeMs() * Times.NANOS_PER_MILLI));
-        });
+        return call.region()
+                .propose(tag, row)
+                .thenApply(done -> new Written(done.index(), ApiJob.Tag.of(details.name(), details)));
     }
 
     private static CompletionStage<Written> untag(Call call) {
@@ -70,9 +64,7 @@ final class TagRoutes {
                         TagDetails.TABLE.delete(new JobSource.Key(call.job(), version.version()), Command.ANY_INDEX);
                 return call.region()
                         .propose(untag, row)
-                        .thenApply(done -> new Written(
-                                done.index(),
-                                JsonNodeFactory.instance.objectNode().put("Name", "")));
+                        .thenApply(done -> new Written(done.index(), new ApiJob.Tag("", null, null)));
             }
         }
         throw new RequestRefused(

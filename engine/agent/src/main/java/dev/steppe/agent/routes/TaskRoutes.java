@@ -6,13 +6,12 @@ import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiTaskState;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
@@ -29,6 +28,7 @@ import dev.steppe.model.placement.AllocationId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -67,14 +67,14 @@ final class TaskRoutes {
                                 "PUT",
                                 "/v1/client/allocation/{id}/restart",
                                 "starts tasks again",
-                                "ClientAnswer",
+                                ApiAllocation.Acknowledged.class,
                                 TaskRoutes::restart)
                         .reading(Field.text("TaskName"), Field.flag("AllTasks")),
                 Route.write(
                                 "PUT",
                                 "/v1/client/allocation/{id}/signal",
                                 "sends a signal to tasks",
-                                "ClientAnswer",
+                                ApiAllocation.Acknowledged.class,
                                 TaskRoutes::signal)
                         .reading(Field.text("Task"), Field.text("Signal")));
         return routes;
@@ -86,13 +86,13 @@ final class TaskRoutes {
                         "GET",
                         "/v1/client/allocation/{id}/checks",
                         "shows the checks of an allocation",
-                        "AllocationChecks",
+                        ApiAllocation.Checks.class,
                         TaskRoutes::checks),
                 Route.write(
                         "GET",
                         statesPath("{id}"),
                         "shows the states and events of the tasks of an allocation",
-                        "TaskStates",
+                        ApiTaskState.ByTask.class,
                         TaskRoutes::states));
     }
 
@@ -195,7 +195,7 @@ final class TaskRoutes {
     }
 
     private static Written done() {
-        return new Written(0, JsonNodeFactory.instance.objectNode().put("Index", 0));
+        return new Written(0, new ApiAllocation.Acknowledged(0));
     }
 
     /** Where a client shows the states of the tasks of {@code allocation}. */
@@ -216,37 +216,41 @@ final class TaskRoutes {
 
     private static CompletionStage<Written> states(Call call) {
         AllocationUpdate latest = latest(call);
-        return CompletableFuture.completedFuture(new Written(
-                0, ReportedTasks.withEventFields(TaskStates.of(latest == null ? Map.of() : latest.tasks()))));
+        return CompletableFuture.completedFuture(
+                new Written(0, ApiTaskState.ofClient(TaskStates.of(latest == null ? Map.of() : latest.tasks()))));
     }
 
     private static CompletionStage<Written> checks(Call call) {
         AllocationUpdate latest = latest(call); // Refuses an allocation that does not exist.
         NodeClient client = latest == null ? null : call.region().access().clientOf(latest.id());
         if (latest == null || client == null) {
-            return CompletableFuture.completedFuture(new Written(0, JsonNodeFactory.instance.objectNode()));
+            return CompletableFuture.completedFuture(new Written(0, Map.of()));
         }
         Allocation row = call.region().access().view().allocation(latest.id());
         String group = row == null ? "" : row.slot().name();
         return client.runtime()
                 .checks(latest.id())
-                .handle((checks, fault) -> new Written(0, json(checks == null ? latest.checks() : checks, group)));
+                .handle((checks, fault) -> new Written(0, byName(checks == null ? latest.checks() : checks, group)));
     }
 
-    private static ObjectNode json(List<CheckResult> checks, String group) {
-        ObjectNode all = JsonNodeFactory.instance.objectNode();
+    private static ApiAllocation.Checks byName(List<CheckResult> checks, String group) {
+        Map<String, ApiAllocation.Check> all = new LinkedHashMap<>();
         for (CheckResult check : checks) {
             String name = check.service() + "/" + check.check();
-            all.putObject(name)
-                    .put("ID", name)
-                    .put("Check", check.check())
-                    .put("Service", check.service())
-                    .put("Group", group)
-                    .put("Mode", check.isIgnored() ? "readiness" : "healthiness")
-                    .put("Status", check.timeMs() == 0 ? "pending" : check.passes() ? "success" : "failure")
-                    .put("Output", check.output())
-                    .put("Timestamp", check.timeMs() / 1_000);
+            String mode = check.isIgnored() ? "readiness" : "healthiness";
+            String status = check.timeMs() == 0 ? "pending" : check.passes() ? "success" : "failure";
+            all.put(
+                    name,
+                    new ApiAllocation.Check(
+                            name,
+                            check.check(),
+                            check.service(),
+                            group,
+                            mode,
+                            status,
+                            check.output(),
+                            check.timeMs() / 1_000));
         }
-        return all;
+        return new ApiAllocation.Checks(all);
     }
 }

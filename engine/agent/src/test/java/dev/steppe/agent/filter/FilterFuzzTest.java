@@ -3,6 +3,7 @@ package dev.steppe.agent.filter;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
 import dev.steppe.budget.Fuzzer;
 import dev.steppe.budget.WorkBudget;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +76,7 @@ final class FilterFuzzTest {
 
     private static boolean accepts(String text, WorkBudget budget) {
         try {
-            boolean unused = Filter.of(text, "Job", budget).test(JOB);
+            boolean unused = Filter.of(text, ApiJob.class, budget).test(JOB);
             return true;
         } catch (RequestRefused refusal) {
             return false;

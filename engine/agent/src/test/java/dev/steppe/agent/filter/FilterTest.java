@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ final class FilterTest {
     private static String selected(String expression) throws IOException {
         Predicate<Object> filter;
         try {
-            filter = Filter.of(expression, "Job");
+            filter = Filter.of(expression, ApiJob.class);
         } catch (RequestRefused refusal) { // Before any row is read, so also on an empty list.
             assertEquals(400, refusal.status());
             return "refused";
@@ -68,7 +69,9 @@ final class FilterTest {
         assertEquals(
                 "failed to read result page: error finding value in datum: /g/Cuont at part 1: couldn't find key:"
                         + " struct field with name \"Cuont\"; did you mean Count?",
-                assertThrows(RequestRefused.class, () -> Filter.of("any TaskGroups as g { g.Cuont == 1 }", "Job"))
+                assertThrows(
+                                RequestRefused.class,
+                                () -> Filter.of("any TaskGroups as g { g.Cuont == 1 }", ApiJob.class))
                         .getMessage());
     }
 
@@ -84,7 +87,8 @@ final class FilterTest {
                 "ID matches \"(w{1000}){1000}\"",
                 "not ".repeat(40) + "ID == web",
                 "x".repeat(5_000))) {
-            RequestRefused refusal = assertThrows(RequestRefused.class, () -> Filter.of(malformed, "Job"), malformed);
+            RequestRefused refusal =
+                    assertThrows(RequestRefused.class, () -> Filter.of(malformed, ApiJob.class), malformed);
             assertEquals(400, refusal.status());
             assertTrue(refusal.sentence().startsWith("failed to create result paginator: "), refusal.sentence());
         }

@@ -1,9 +1,17 @@
 package dev.steppe.agent.api;
 
+import static dev.steppe.agent.object.JobDiff.ADDED;
+import static dev.steppe.agent.object.JobDiff.DELETED;
+import static dev.steppe.agent.object.JobDiff.EDITED;
+import static dev.steppe.agent.object.JobDiff.NONE;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.JobDiff;
+import dev.steppe.agent.object.JobDiff.Content;
+import dev.steppe.agent.object.JobDiff.OfField;
+import dev.steppe.agent.object.JobDiff.OfGroup;
+import dev.steppe.agent.object.JobDiff.OfObject;
+import dev.steppe.agent.object.JobDiff.OfTask;
 import dev.steppe.model.job.Job;
 import dev.steppe.reconcile.SpecDifference;
 import java.util.ArrayList;
@@ -20,11 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The difference between two versions of a job, member by member, as {@code job plan} and {@code job history} show it.
  * Whether a task restarts is decided by the function that also decides it when the job is updated.
  */
-public final class JobDiff {
-    private static final String NONE = "None";
-    private static final String ADDED = "Added";
-    private static final String DELETED = "Deleted";
-    private static final String EDITED = "Edited";
+public final class DiffWriter {
     /** Members whose own difference has another place. */
     private static final Set<String> OF_JOB = Set.of("ID", "TaskGroups");
 
@@ -34,73 +38,64 @@ public final class JobDiff {
     private static final Set<String> MAPS = Set.of("Env", "Meta");
 
     private final @Nullable Job before;
-    private final @Nullable Job after;
+    private final Job after;
+    private final Map<String, Map<String, Integer>> updates;
 
-    private JobDiff(@Nullable Job before, @Nullable Job after) {
+    private DiffWriter(@Nullable Job before, Job after, Map<String, Map<String, Integer>> updates) {
         this.before = before;
         this.after = after;
+        this.updates = updates;
     }
 
-    /** The difference from {@code before} to {@code after}; null for a job that does not exist. */
-    public static ObjectNode of(@Nullable Job before, @Nullable Job after) {
-        return new JobDiff(before, after).job();
+    /**
+     * The difference from {@code before}, which is null for a new job, to {@code after}.
+     *
+     * @param updates what a plan would do with allocations, by group
+     */
+    public static JobDiff diff(@Nullable Job before, Job after, Map<String, Map<String, Integer>> updates) {
+        return new DiffWriter(before, after, updates).job();
     }
 
-    private ObjectNode job() {
+    private JobDiff job() {
         JsonNode old = before == null ? null : JobWriter.specification(before);
-        JsonNode now = after == null ? null : JobWriter.specification(after);
-        ObjectNode node = members(old, now, OF_JOB, false);
-        Job any = after == null ? before : after;
-        node.put("ID", any == null ? "" : any.key().id());
-        ArrayNode groups = named(old, now, "TaskGroups", this::group);
-        node.set("TaskGroups", groups);
-        return typed(node, old, now, groups);
+        JsonNode now = JobWriter.specification(after);
+        Content content = members(old, now, OF_JOB, false);
+        List<OfGroup> groups = named(old, now, "TaskGroups", this::group);
+        boolean hasEditedPart = groups.stream().anyMatch(group -> !group.type().equals(NONE));
+        return new JobDiff(content, after.key().id(), groups, type(old, now, content, hasEditedPart));
     }
 
-    private ObjectNode group(@Nullable JsonNode old, @Nullable JsonNode now) {
-        ObjectNode node = members(old, now, OF_GROUP, false);
+    private OfGroup group(@Nullable JsonNode old, @Nullable JsonNode now) {
+        Content content = members(old, now, OF_GROUP, false);
         String name = nameOf(old, now);
-        node.put("Name", name);
-        annotateCount(node.get("Fields"), old, now);
-        ArrayNode tasks = named(old, now, "Tasks", (oldTask, newTask) -> task(name, oldTask, newTask));
-        node.set("Tasks", tasks);
-        return typed(node, old, now, tasks);
-    }
-
-    private static void annotateCount(JsonNode fields, @Nullable JsonNode old, @Nullable JsonNode now) {
         int from = old == null ? 0 : old.path("Count").asInt();
         int to = now == null ? 0 : now.path("Count").asInt();
-        for (JsonNode field : fields) {
-            if (field.path("Name").asText().equals("Count") && from != to) {
-                ((ObjectNode) field).putArray("Annotations").add(to > from ? "forces create" : "forces destroy");
-            }
-        }
+        List<String> effect = List.of(to > from ? "forces create" : "forces destroy");
+        content.fields()
+                .replaceAll(field -> field.name().equals("Count") && from != to
+                        ? new OfField(field.type(), field.name(), field.old(), field.now(), effect)
+                        : field);
+        List<OfTask> tasks = named(old, now, "Tasks", (oldTask, newTask) -> task(name, oldTask, newTask));
+        boolean hasEditedPart = tasks.stream().anyMatch(task -> !task.type().equals(NONE));
+        return new OfGroup(content, name, tasks, type(old, now, content, hasEditedPart), updates.get(name));
     }
 
-    private ObjectNode task(String group, @Nullable JsonNode old, @Nullable JsonNode now) {
-        ObjectNode node = members(old, now, OF_TASK, false);
+    private OfTask task(String group, @Nullable JsonNode old, @Nullable JsonNode now) {
+        Content content = members(old, now, OF_TASK, false);
         String name = nameOf(old, now);
-        node.put("Name", name);
-        typed(node, old, now, JsonNodeFactory.instance.arrayNode());
-        String type = node.path("Type").asText();
-        if (type.equals(NONE) || before == null || after == null) {
-            String whole = before == null ? "forces create" : "forces destroy";
-            annotate(node, type.equals(NONE) ? "" : whole);
-        } else if (before.group(group).isEmpty() || after.group(group).isEmpty()) {
-            annotate(node, before.group(group).isEmpty() ? "forces create" : "forces destroy");
-        } else {
-            boolean restarts = SpecDifference.isDestructive(before, after, group, name);
-            annotate(node, restarts ? "forces create/destroy update" : "forces in-place update");
-        }
-        return node;
+        String type = type(old, now, content, false);
+        return new OfTask(content, name, type, type.equals(NONE) ? null : List.of(effect(group, name)));
     }
 
-    private static void annotate(ObjectNode node, String annotation) {
-        if (annotation.isEmpty()) {
-            node.putNull("Annotations");
-        } else {
-            node.putArray("Annotations").add(annotation);
+    private String effect(String group, String task) {
+        if (before == null || before.group(group).isEmpty()) {
+            return "forces create";
+        } else if (after.group(group).isEmpty()) {
+            return "forces destroy";
         }
+        return SpecDifference.isDestructive(before, after, group, task)
+                ? "forces create/destroy update"
+                : "forces in-place update";
     }
 
     private static String nameOf(@Nullable JsonNode old, @Nullable JsonNode now) {
@@ -108,32 +103,26 @@ public final class JobDiff {
         return any == null ? "" : any.path("Name").asText();
     }
 
-    /** Sets the type of a difference from its parts. */
-    private static ObjectNode typed(ObjectNode node, @Nullable JsonNode old, @Nullable JsonNode now, ArrayNode parts) {
-        boolean isEdited = false;
-        for (JsonNode list : List.of(node.get("Fields"), node.get("Objects"), parts)) {
-            for (JsonNode one : list) {
-                isEdited |= !one.path("Type").asText().equals(NONE);
-            }
-        }
-        return node.put("Type", old == null ? ADDED : now == null ? DELETED : isEdited ? EDITED : NONE);
+    private static String type(@Nullable JsonNode old, @Nullable JsonNode now, Content content, boolean hasEditedPart) {
+        boolean isEdited = hasEditedPart
+                || !content.objects().isEmpty()
+                || content.fields().stream().anyMatch(field -> !field.type().equals(NONE));
+        return old == null ? ADDED : now == null ? DELETED : isEdited ? EDITED : NONE;
     }
 
     /** The differences of the objects of a list that have names, in the order of their names. */
-    private static ArrayNode named(
+    private static <T> List<T> named(
             @Nullable JsonNode old,
             @Nullable JsonNode now,
             String list,
-            BiFunction<@Nullable JsonNode, @Nullable JsonNode, ObjectNode> difference) {
+            BiFunction<@Nullable JsonNode, @Nullable JsonNode, T> difference) {
         Map<String, JsonNode> oldByName = byName(old, list);
         Map<String, JsonNode> newByName = byName(now, list);
         TreeSet<String> names = new TreeSet<>(oldByName.keySet());
         names.addAll(newByName.keySet());
-        ArrayNode differences = JsonNodeFactory.instance.arrayNode();
-        for (String name : names) {
-            differences.add(difference.apply(oldByName.get(name), newByName.get(name)));
-        }
-        return differences;
+        return names.stream()
+                .map(name -> difference.apply(oldByName.get(name), newByName.get(name)))
+                .toList();
     }
 
     private static Map<String, JsonNode> byName(@Nullable JsonNode owner, String list) {
@@ -148,7 +137,7 @@ public final class JobDiff {
      * Fields and objects that differ; with {@code isWhole} also those that do not, as the surroundings of a change.
      * {@code omitted} members are left out.
      */
-    private static ObjectNode members(
+    private static Content members(
             @Nullable JsonNode old, @Nullable JsonNode now, Set<String> omitted, boolean isWhole) {
         TreeSet<String> names = new TreeSet<>();
         if (old != null) {
@@ -158,13 +147,11 @@ public final class JobDiff {
             now.fieldNames().forEachRemaining(names::add);
         }
         names.removeAll(omitted);
-        ObjectNode node = RegionRows.object();
-        ArrayNode fields = node.putArray("Fields");
-        ArrayNode objects = node.putArray("Objects");
+        Content content = new Content(new ArrayList<>(), new ArrayList<>());
         for (String name : names) {
-            member(name, value(old, name), value(now, name), isWhole, fields, objects);
+            member(name, value(old, name), value(now, name), isWhole, content);
         }
-        return node;
+        return content;
     }
 
     /** The value of a member; null for one that is absent or says nothing. */
@@ -174,49 +161,39 @@ public final class JobDiff {
     }
 
     private static void member(
-            String name,
-            @Nullable JsonNode old,
-            @Nullable JsonNode now,
-            boolean isWhole,
-            ArrayNode fields,
-            ArrayNode objects) {
+            String name, @Nullable JsonNode old, @Nullable JsonNode now, boolean isWhole, Content content) {
         JsonNode any = now == null ? old : now;
         if (any == null) {
             return;
         }
         if (MAPS.contains(name) && any.isObject()) {
-            ObjectNode entries = members(old, now, Set.of(), isWhole);
-            for (JsonNode entry : entries.get("Fields")) {
-                fields.add(((ObjectNode) entry)
-                        .put("Name", name + "[" + entry.path("Name").asText() + "]"));
+            for (OfField entry : members(old, now, Set.of(), isWhole).fields()) {
+                field(name + "[" + entry.name() + "]", entry.old(), entry.now(), isWhole, content.fields());
             }
         } else if (any.isObject()) {
-            object(name, old, now, objects);
+            object(name, old, now, content.objects());
         } else if (any.isArray() && any.get(0).isObject()) {
-            list(singular(name), old, now, objects);
+            list(singular(name), old, now, content.objects());
         } else if (any.isArray()) {
-            values(name, old, now, isWhole, fields, objects);
+            values(name, old, now, isWhole, content);
         } else {
-            field(name, text(old), text(now), isWhole, fields);
+            field(name, text(old), text(now), isWhole, content.fields());
         }
     }
 
-    private static void object(String name, @Nullable JsonNode old, @Nullable JsonNode now, ArrayNode objects) {
+    private static void object(String name, @Nullable JsonNode old, @Nullable JsonNode now, List<OfObject> objects) {
         if (old != null && old.equals(now)) {
             return;
         }
-        ObjectNode node = members(old, now, Set.of(), true);
-        node.put("Name", name);
-        if (!typed(node, old, now, JsonNodeFactory.instance.arrayNode())
-                .path("Type")
-                .asText()
-                .equals(NONE)) {
-            objects.add(node);
+        Content content = members(old, now, Set.of(), true);
+        String type = type(old, now, content, false);
+        if (!type.equals(NONE)) {
+            objects.add(new OfObject(content, name, type));
         }
     }
 
     /** Objects of a list: those with names are compared by name, others are there or not. */
-    private static void list(String name, @Nullable JsonNode old, @Nullable JsonNode now, ArrayNode objects) {
+    private static void list(String name, @Nullable JsonNode old, @Nullable JsonNode now, List<OfObject> objects) {
         Map<String, JsonNode> before = keyed(old);
         Map<String, JsonNode> after = keyed(now);
         TreeSet<String> keys = new TreeSet<>(before.keySet());
@@ -239,32 +216,24 @@ public final class JobDiff {
 
     /** Plain values: in the surroundings of a change each with its position, else only those that came or went. */
     private static void values(
-            String name,
-            @Nullable JsonNode old,
-            @Nullable JsonNode now,
-            boolean isWhole,
-            ArrayNode fields,
-            ArrayNode objects) {
+            String name, @Nullable JsonNode old, @Nullable JsonNode now, boolean isWhole, Content content) {
         if (isWhole) {
             int count = Math.max(old == null ? 0 : old.size(), now == null ? 0 : now.size());
             for (int i = 0; i < count; i++) {
                 String from = old == null || i >= old.size() ? "" : text(old.get(i));
                 String to = now == null || i >= now.size() ? "" : text(now.get(i));
-                field(name + "[" + i + "]", from, to, true, fields);
+                field(name + "[" + i + "]", from, to, true, content.fields());
             }
             return;
         }
         List<String> before = texts(old);
         List<String> after = texts(now);
-        ObjectNode node = RegionRows.object();
-        ArrayNode changes = node.putArray("Fields");
+        List<OfField> changes = new ArrayList<>();
         before.stream().filter(one -> !after.contains(one)).forEach(one -> field(name, one, "", false, changes));
         after.stream().filter(one -> !before.contains(one)).forEach(one -> field(name, "", one, false, changes));
         if (!changes.isEmpty()) {
-            node.put("Name", name);
-            node.putArray("Objects");
-            node.put("Type", before.isEmpty() ? ADDED : after.isEmpty() ? DELETED : EDITED);
-            objects.add(node);
+            String type = before.isEmpty() ? ADDED : after.isEmpty() ? DELETED : EDITED;
+            content.objects().add(new OfObject(new Content(changes, List.of()), name, type));
         }
     }
 
@@ -276,17 +245,13 @@ public final class JobDiff {
         return texts;
     }
 
-    private static void field(String name, String old, String now, boolean isWhole, ArrayNode fields) {
+    private static void field(String name, String old, String now, boolean isWhole, List<OfField> fields) {
         boolean isSame = old.equals(now);
         if (isSame && (!isWhole || now.isEmpty())) {
             return;
         }
-        fields.addObject()
-                .put("Type", isSame ? NONE : old.isEmpty() ? ADDED : now.isEmpty() ? DELETED : EDITED)
-                .put("Name", name)
-                .put("Old", old)
-                .put("New", now)
-                .putNull("Annotations");
+        String type = isSame ? NONE : old.isEmpty() ? ADDED : now.isEmpty() ? DELETED : EDITED;
+        fields.add(new OfField(type, name, old, now, null));
     }
 
     private static String text(@Nullable JsonNode value) {

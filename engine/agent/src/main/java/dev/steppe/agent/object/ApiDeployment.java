@@ -1,0 +1,68 @@
+package dev.steppe.agent.object;
+
+import dev.steppe.jobspec.Times;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.rollout.Deployment;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A deployment. The omitted fields are absent if its version of the job is no longer kept. */
+@Schema("Deployment")
+public record ApiDeployment(
+        String id,
+        String namespace,
+        String jobId,
+        long jobVersion,
+        @Omitted @Nullable Long jobModifyIndex,
+        @Omitted @Nullable Long jobSpecModifyIndex,
+        @Omitted @Nullable Integer evalPriority,
+        long jobCreateIndex,
+        boolean isMultiregion,
+        Map<String, Group> taskGroups,
+        String status,
+        String statusDescription,
+        long createIndex,
+        long modifyIndex,
+        long createTime,
+        long modifyTime) {
+    /** The progress of one group; {@code progressDeadline} is in nanoseconds. */
+    public record Group(
+            boolean autoRevert,
+            boolean autoPromote,
+            long progressDeadline,
+            String requireProgressBy,
+            boolean promoted,
+            List<String> placedCanaries,
+            int desiredCanaries,
+            int desiredTotal,
+            int placedAllocs,
+            int healthyAllocs,
+            int unhealthyAllocs) {
+        public static Group of(
+                Deployment.GroupState row, String requireProgressBy, Function<AllocationId, String> ids) {
+            return new Group(
+                    row.autoRevert(),
+                    row.canaries().autoPromote(),
+                    row.progressDeadlineMs() * Times.NANOS_PER_MILLI,
+                    requireProgressBy,
+                    row.canaries().promoted(),
+                    row.canaries().placed().stream().map(ids).toList(),
+                    row.canaries().desiredCount(),
+                    row.desiredTotal(),
+                    row.placedCount(),
+                    row.healthyCount(),
+                    row.unhealthyCount());
+        }
+    }
+
+    /** The response to a change. */
+    @Schema("DeploymentWritten")
+    public record Changed(
+            String evalId,
+            long evalCreateIndex,
+            long deploymentModifyIndex,
+            @Nullable Long revertedJobVersion,
+            long index) {}
+}

@@ -1,0 +1,59 @@
+package dev.steppe.agent.object;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.model.job.JobVersion;
+import java.util.List;
+import java.util.Map;
+
+/** An event of the event stream; {@code filterKeys} are other ids by which it can be subscribed to. */
+@Schema("Event")
+public record ApiEvent(
+        String topic,
+        String type,
+        String key,
+        String namespace,
+        List<String> filterKeys,
+        long index,
+        Map<String, Object> payload) {
+    /** One line of the stream: the events of a log entry. */
+    @Schema("EventLine")
+    public record Line(long index, List<ApiEvent> events) {}
+
+    public static ApiEvent ofJob(JobVersion row, JsonNode job) {
+        String type = row.stopped() ? "JobDeregistered" : "JobRegistered";
+        long index = row.indexes().jobModifyIndex();
+        return new ApiEvent("Job", type, row.key().id(), row.key().namespace(), List.of(), index, Map.of("Job", job));
+    }
+
+    public static ApiEvent of(ApiEvaluation evaluation) {
+        ApiEvaluation.Stub row = evaluation.stub();
+        List<String> keys = keys(row.jobId(), row.deploymentId());
+        Map<String, Object> payload = Map.of("Evaluation", evaluation);
+        return new ApiEvent(
+                "Evaluation", "EvaluationUpdated", row.id(), row.namespace(), keys, row.modifyIndex(), payload);
+    }
+
+    public static ApiEvent of(ApiAllocation.Stub allocation) {
+        ApiAllocation.Summary row = allocation.summary();
+        String type = row.createIndex() == row.modifyIndex() ? "PlanResult" : "AllocationUpdated";
+        List<String> keys = keys(row.jobId(), row.deploymentId());
+        Map<String, Object> payload = Map.of("Allocation", allocation);
+        return new ApiEvent("Allocation", type, row.id(), row.namespace(), keys, row.modifyIndex(), payload);
+    }
+
+    public static ApiEvent of(ApiDeployment row) {
+        String type = "DeploymentStatusUpdate";
+        List<String> keys = List.of(row.jobId());
+        Map<String, Object> payload = Map.of("Deployment", row);
+        return new ApiEvent("Deployment", type, row.id(), row.namespace(), keys, row.modifyIndex(), payload);
+    }
+
+    public static ApiEvent of(ApiNode node, boolean isNew, long index) {
+        String type = isNew ? "NodeRegistration" : "NodeEvent";
+        return new ApiEvent("Node", type, node.summary().id(), "", List.of(), index, Map.of("Node", node));
+    }
+
+    private static List<String> keys(String jobId, String deploymentId) {
+        return deploymentId.isEmpty() ? List.of(jobId) : List.of(jobId, deploymentId);
+    }
+}
