@@ -8,7 +8,6 @@ import dev.steppe.base.OperatingFault;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -47,17 +46,6 @@ final class QueueCommand extends RemoteCommand {
                     queue.demand().stream().map(QueueCommand::demand).toList());
         });
         return 0;
-    }
-
-    /** {@code number 3 of 40 in the queue of node pool default}, for a waiting job or a plan's {@code Queue}. */
-    static String place(JsonNode json) {
-        return ApiJson.read(json, ApiQueue.Place.class).text();
-    }
-
-    static String joined(JsonNode texts, UnaryOperator<String> shown) {
-        List<String> all = new ArrayList<>();
-        texts.forEach(text -> all.add(shown.apply(text.asText())));
-        return String.join(", ", all);
     }
 
     private static List<String> job(ApiQueue.WaitingJob job) {

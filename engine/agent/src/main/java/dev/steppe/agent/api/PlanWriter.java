@@ -1,6 +1,5 @@
 package dev.steppe.agent.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.object.JobPlan;
@@ -73,11 +72,6 @@ public final class PlanWriter {
                 options.warnings(),
                 rows.view().index(),
                 options.checkIndex());
-    }
-
-    /** Adds a place in the queue. */
-    public static void place(ObjectNode node, QueueStatus.Place place) {
-        node.put("NodePool", place.nodePool()).put("Place", place.number()).put("QueueLength", place.jobCount());
     }
 
     private List<ApiAllocation.Stub> preempted(DryRun run) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param isNullable whether the field has no zero value
  */
 record FieldType(JsonNode named, String path, JsonNode schema, boolean isNullable) {
-    private static final Map<Object, FieldType> OF_ROWS = new ConcurrentHashMap<>();
+    private static final Map<Class<?>, FieldType> OF_ROWS = new ConcurrentHashMap<>();
     /** Paths of the fields that Nomad has, and that the schemas do not describe. */
     private static final Set<String> UNDESCRIBED = undescribed();
 
@@ -41,7 +41,7 @@ record FieldType(JsonNode named, String path, JsonNode schema, boolean isNullabl
     }
 
     /** The type of the rows of a list. */
-    static FieldType ofRow(Object record) {
+    static FieldType ofRow(Class<?> record) {
         return OF_ROWS.computeIfAbsent(record, unused -> {
             ApiSchemas schemas = new ApiSchemas();
             JsonNode reference = schemas.of(record);

@@ -65,7 +65,7 @@ public final class Filter implements Predicate<Object> {
     /** A selector whose type is known. Its value is missing if a key, an element or an object on its way is. */
     private record Selection(String written, FieldType type, Supplier<JsonNode> value) {}
 
-    private Filter(FilterExpression expression, Object schema, WorkBudget budget) {
+    private Filter(FilterExpression expression, Class<?> schema, WorkBudget budget) {
         this.budget = budget;
         row = new Variable(FieldType.ofRow(schema));
         condition = condition(expression, Map.of());
@@ -77,11 +77,11 @@ public final class Filter implements Predicate<Object> {
      *
      * @param schema describes the rows
      */
-    public static Predicate<Object> of(String expression, Object schema) {
+    public static Predicate<Object> of(String expression, Class<?> schema) {
         return of(expression, schema, new WorkBudget(STEPS_MAX));
     }
 
-    static Predicate<Object> of(String expression, Object schema, WorkBudget budget) {
+    static Predicate<Object> of(String expression, Class<?> schema, WorkBudget budget) {
         try {
             return expression.isBlank() ? row -> true : new Filter(FilterParser.parse(expression), schema, budget);
         } catch (WorkBudget.Exhausted exhausted) {

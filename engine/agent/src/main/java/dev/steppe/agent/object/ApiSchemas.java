@@ -21,7 +21,7 @@ public final class ApiSchemas {
     /** The job specification is not a record: it keeps fields that Steppe does not know. */
     private static final ObjectNode JOB_SPECIFICATION = resource("job-specification.json");
 
-    private final ObjectNode named = resource("schemas.json").setAll(JOB_SPECIFICATION.deepCopy());
+    private final ObjectNode named = JOB_SPECIFICATION.deepCopy();
     private final Set<Class<?>> described = new HashSet<>();
 
     /** Begins with the schemas of jobs. */
@@ -43,14 +43,9 @@ public final class ApiSchemas {
         return named;
     }
 
-    /** The schema of a class, where an array class stands for a list; or of a name in schemas.json. */
-    public ObjectNode of(Object type) {
-        if (type instanceof String name) {
-            return name.endsWith("[]")
-                    ? typed("array").set("items", of(name.substring(0, name.length() - 2)))
-                    : name.equals("string") || name.equals("boolean") ? typed(name) : reference(name);
-        }
-        return of((Type) type, null);
+    /** The schema of a class; an array class stands for a list. */
+    public ObjectNode of(Class<?> type) {
+        return of(type, null);
     }
 
     private ObjectNode of(Type type, @Nullable Schema ofTrees) {

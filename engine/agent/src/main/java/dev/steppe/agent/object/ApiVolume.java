@@ -14,7 +14,7 @@ public record ApiVolume(
         String hostPath,
         @Nullable Map<String, String> parameters,
         List<Capability> requestedCapabilities,
-        @Schema("AllocationStub") List<Object> allocations) {
+        List<ApiAllocation.Stub> allocations) {
     /** A volume in a list; times are Unix nanoseconds. */
     @Schema("VolumeStub")
     public record Stub(

@@ -55,7 +55,7 @@ final class ExecRoute {
                         "/v1/client/allocation/{id}/exec",
                         "runs a command beside a task, over a WebSocket",
                         List.of("task", "command", "tty"),
-                        "",
+                        void.class,
                         new Route.Streaming((call, exchange) -> begin(
                                 call,
                                 TaskRoutes.target(call),
@@ -66,7 +66,7 @@ final class ExecRoute {
                         ACTION_PATH,
                         "runs an action of a job beside a task, over a WebSocket",
                         List.of("action", "allocID", "group", "task", "command", "tty"),
-                        "",
+                        void.class,
                         new Route.Streaming(this::beginAction)));
     }
 

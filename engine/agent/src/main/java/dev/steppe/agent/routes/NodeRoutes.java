@@ -8,6 +8,7 @@ import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
@@ -60,7 +61,7 @@ final class NodeRoutes {
                 Route.read(
                                 "/v1/node/{id}/allocations",
                                 "lists the allocations of a node, whole",
-                                "Allocation[]",
+                                ApiAllocation[].class,
                                 NodeRoutes::allocations)
                         .shared(),
                 Route.write(

@@ -12,6 +12,7 @@ import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.object.ApiTaskState;
+import dev.steppe.agent.object.LogFrame;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
@@ -61,7 +62,7 @@ final class TaskRoutes {
                         "/v1/client/fs/logs/{id}",
                         "shows or follows the output of a task",
                         List.of("task", "type", "follow", "offset", "origin", "plain"),
-                        "LogFrame",
+                        LogFrame.class,
                         new Route.Streaming(this::logs)),
                 Route.write(
                                 "PUT",

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.object.ApiVolume;
 import dev.steppe.agent.object.Indexes;
 import dev.steppe.agent.routing.Call;
@@ -265,7 +266,7 @@ final class VolumeRoutes {
         VolumeDetails details = details(volume, state);
 
         AllocationWriter writer = new AllocationWriter(state.rows());
-        List<Object> allocations = new ArrayList<>();
+        List<ApiAllocation.Stub> allocations = new ArrayList<>();
         for (Volume.Claim claim : volume.claims()) {
             Allocation row = state.view().allocation(claim.allocation());
             if (row != null && !row.isTerminal()) {

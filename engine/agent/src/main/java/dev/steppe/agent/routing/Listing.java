@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * @param row writes the row of the list
  * @param whole writes everything that a filter can refer to
  */
-public record Listing<T>(Object schema, Function<T, String> place, Function<T, ?> row, Function<T, ?> whole) {
+public record Listing<T>(Class<?> schema, Function<T, String> place, Function<T, ?> row, Function<T, ?> whole) {
     /** Whose row is also all that a filter can refer to. */
-    public static <T> Listing<T> of(Object schema, Function<T, String> place, Function<T, ?> row) {
+    public static <T> Listing<T> of(Class<?> schema, Function<T, String> place, Function<T, ?> row) {
         return new Listing<>(schema, place, row, row);
     }
 

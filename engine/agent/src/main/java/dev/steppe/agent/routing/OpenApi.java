@@ -1,12 +1,16 @@
 package dev.steppe.agent.routing;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiSchemas;
+import dev.steppe.agent.object.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The OpenAPI document of the API, made of the table of routes and the records that they return. */
 public final class OpenApi {
@@ -21,26 +25,31 @@ public final class OpenApi {
         this.routes = List.copyOf(all);
     }
 
+    @Schema("OpenApi")
+    record Document(
+            @JsonProperty("openapi") String version,
+            @JsonProperty("info") JsonNode info,
+            @JsonProperty("paths") JsonNode paths,
+            @JsonProperty("components") Map<String, JsonNode> components) {}
+
     /** Serves the document. */
     public Route route() {
-        return Route.report("/v1/openapi.json", "describes this API", "OpenApi", call -> document());
+        return Route.report("/v1/openapi.json", "describes this API", Document.class, call -> document());
     }
 
-    ObjectNode document() {
-        ObjectNode root = JsonNodeFactory.instance.objectNode();
-        root.put("openapi", "3.0.3");
-        root.putObject("info")
+    private Document document() {
+        ObjectNode info = JsonNodeFactory.instance
+                .objectNode()
                 .put("title", "Steppe")
                 .put("version", "1")
                 .put("description", "A part of Nomad's HTTP API. Every PUT may also be sent as POST.");
         ApiSchemas schemas = new ApiSchemas();
-        ObjectNode paths = root.putObject("paths");
+        ObjectNode paths = info.objectNode();
         for (Route route : routes) {
             ObjectNode path = paths.withObjectProperty(route.path());
             path.set(route.method().toLowerCase(Locale.ROOT), operation(route, schemas));
         }
-        root.putObject("components").set("schemas", schemas.named());
-        return root;
+        return new Document("3.0.3", info, paths, Map.of("schemas", schemas.named()));
     }
 
     private static ObjectNode operation(Route route, ApiSchemas schemas) {
@@ -67,7 +76,7 @@ public final class OpenApi {
         }
         ObjectNode responses = operation.putObject("responses");
         ObjectNode done = responses.putObject("200").put("description", "done");
-        if (!route.result().equals("") && route.result() != void.class) {
+        if (route.result() != void.class) {
             done.putObject("content").putObject("application/json").set("schema", schemas.of(route.result()));
         }
         responses.putObject("default").put("description", "refused; the text says why");

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * @param result the class of the response: an array class for a list, {@code void.class} if it has no body
  * @param endpoint computes the answer
  */
-public record Route(String method, String path, String summary, Inputs inputs, Object result, Endpoint endpoint) {
+public record Route(String method, String path, String summary, Inputs inputs, Class<?> result, Endpoint endpoint) {
     /** A route that reads {@code parameters} of the query, and no body. */
     public Route(
-            String method, String path, String summary, List<String> parameters, Object result, Endpoint endpoint) {
+            String method, String path, String summary, List<String> parameters, Class<?> result, Endpoint endpoint) {
         this(method, path, summary, Inputs.NONE.withParameters(parameters), result, endpoint);
     }
 
@@ -79,16 +79,20 @@ public record Route(String method, String path, String summary, Inputs inputs, O
         }
     }
 
-    public static Route read(String path, String summary, Object result, BiFunction<Call, RegionState, Found> read) {
+    public static Route read(String path, String summary, Class<?> result, BiFunction<Call, RegionState, Found> read) {
         return new Route("GET", path, summary, List.of(), result, new Read(read, Set.of()));
     }
 
-    public static Route report(String path, String summary, Object result, Function<Call, ?> report) {
+    public static Route report(String path, String summary, Class<?> result, Function<Call, ?> report) {
         return new Route("GET", path, summary, List.of(), result, new Report(report));
     }
 
     public static Route write(
-            String method, String path, String summary, Object result, Function<Call, CompletionStage<Written>> write) {
+            String method,
+            String path,
+            String summary,
+            Class<?> result,
+            Function<Call, CompletionStage<Written>> write) {
         return new Route(method, path, summary, List.of(), result, new Write(write));
     }
 

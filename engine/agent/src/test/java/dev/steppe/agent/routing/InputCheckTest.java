@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class InputCheckTest {
-    private static final Route ROUTE = Route.report("/v1/job/{job}", "", "", call -> NullNode.getInstance())
+    private static final Route ROUTE = Route.report("/v1/job/{job}", "", void.class, call -> NullNode.getInstance())
             .with("purge")
             .reading(
                     Field.ofPath("JobID", "job"),

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiNamespace;
 import dev.steppe.agent.state.Found;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ final class ListingTest {
     /** Room for two rows of one letter. */
     private static final long MAX_BYTES = 25;
 
-    private final Listing<String> listing = Listing.of("Namespace", name -> name, ListingTest::row);
+    private final Listing<String> listing = Listing.of(ApiNamespace.class, name -> name, ListingTest::row);
 
     private static JsonNode row(String name) {
         return JsonNodeFactory.instance.objectNode().put("Name", name);

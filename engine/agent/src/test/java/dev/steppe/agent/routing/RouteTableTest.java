@@ -20,7 +20,7 @@ final class RouteTableTest {
             route("/v1/node/pools")));
 
     private static Route route(String path) {
-        return Route.report(path, "", "", call -> NullNode.getInstance());
+        return Route.report(path, "", void.class, call -> NullNode.getInstance());
     }
 
     private void assertFinds(String path, String route, String parameters) {
