@@ -2,7 +2,6 @@ package dev.steppe.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.config.ReservationConfig;
@@ -17,6 +16,7 @@ import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.quota.QuotaStatus;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The queue through the embedding API. */
 final class EngineQueueTest {
+    private static final int CYCLES_PER_POLL = 1_000;
+
     @TempDir
     private Path directory;
 
@@ -169,10 +171,11 @@ final class EngineQueueTest {
     }
 
     private void workUntil(BooleanSupplier isDone) {
-        long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        while (!isDone.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadlineNs, "the engine did not get there");
-            engine.doWork();
-        }
+        Eventually.holds("the engine gets there", () -> {
+            for (int cycle = 0; cycle < CYCLES_PER_POLL && !isDone.getAsBoolean(); cycle++) {
+                engine.doWork();
+            }
+            return isDone.getAsBoolean();
+        });
     }
 }
