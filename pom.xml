@@ -109,6 +109,8 @@
     <steppe.test.forks>3</steppe.test.forks>
     <!-- A test without a @Timeout of its own fails after this time, with a dump of all threads. -->
     <steppe.test.timeout>10m</steppe.test.timeout>
+    <!-- That time-out reaches neither jqwik's properties nor a thread that ignores interrupts: this one ends the JVM. -->
+    <steppe.test.fork.seconds>1800</steppe.test.fork.seconds>
     <!-- Some classes run after the others, in a JVM of their own. Tests chosen by -Dtest would run there again. -->
     <skipTests>false</skipTests>
     <steppe.test.apart.skip>${skipTests}</steppe.test.apart.skip>
@@ -617,6 +619,7 @@
             <argLine>@{argLine} ${steppe.test.jvm} ${steppe.jvm.flags}</argLine>
             <failIfNoTests>false</failIfNoTests>
             <forkCount>${steppe.test.forks}</forkCount>
+            <forkedProcessTimeoutInSeconds>${steppe.test.fork.seconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
             <!-- A JVM says on its output that it has picked this up, and tests read the output of JVMs that they start. -->
             <excludedEnvironmentVariables>
@@ -1081,6 +1084,7 @@
       <properties>
         <excludedGroups/>
         <steppe.test.timeout>12h</steppe.test.timeout>
+        <steppe.test.fork.seconds>0</steppe.test.fork.seconds>
         <steppe.test.jvm/>
       </properties>
     </profile>
