@@ -32,9 +32,9 @@ final class BusyRetries {
 
     private CompletableFuture<EngineAnswer> attempt(int number, long delayMs) {
         return request.get()
-                .thenCompose(answer -> answer instanceof EngineAnswer.Busy && number < ATTEMPTS_MAX
+                .thenCompose(response -> response instanceof EngineAnswer.Busy && number < ATTEMPTS_MAX
                         ? later(number + 1, delayMs)
-                        : CompletableFuture.completedFuture(answer));
+                        : CompletableFuture.completedFuture(response));
     }
 
     /** Waits between half of the delay and all of it, so that callers who were refused together return apart. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the submission of a job would do, planned on one view without any effect.
  *
- * @param refusal why the submission would be refused, one sentence; empty if it would be accepted
+ * @param refusal why the submission would be refused, a message; empty if it would be accepted
  * @param index last log entry of the view; 0 if refused
  * @param version the version that the job would have; -1 if refused
  * @param groups one for each group, in the order of the job; empty if refused, and for a periodic or parameterized job,
@@ -37,8 +37,8 @@ public record DryRun(
     }
 
     /** The job would be refused for this reason. */
-    public static DryRun refused(String sentence) {
-        return new DryRun(sentence, 0, -1, List.of());
+    public static DryRun refused(String message) {
+        return new DryRun(message, 0, -1, List.of());
     }
 
     /** Whether the job would be accepted and each of its allocations has a node. */
@@ -146,7 +146,7 @@ public record DryRun(
      *
      * @param asked what one allocation requests
      * @param used by the allocations on the node
-     * @param free less than asked in at least one dimension if the allocation does not fit for lack of an amount
+     * @param free less than requested in at least one dimension if the allocation does not fit for lack of an amount
      */
     public record Amounts(Resources asked, Resources used, Resources free) {
         /** Refuses null. */
@@ -189,7 +189,7 @@ public record DryRun(
             conditions = Required.list("Remedy.conditions", conditions);
         }
 
-        /** The sentence and the amounts. */
+        /** The message and the amounts. */
         @Override
         public String toString() {
             return group + ": " + sentence + " (" + amounts + ")";

@@ -11,8 +11,8 @@ public sealed interface EngineAnswer {
     record Accepted(long index, long version) implements EngineAnswer {}
 
     /**
-     * Nothing changed; the sentence names what is wrong, where, and what to do. Its only component stays a text,
-     * because programs match on it with record patterns.
+     * Nothing changed; the message names what is wrong, where, and what to do. Its only component stays a text, because
+     * programs match on it with record patterns.
      */
     record Refused(String sentence) implements EngineAnswer {}
 

@@ -5,7 +5,7 @@ import dev.steppe.model.job.JobKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to {@link Engine#launch}.
+ * The response to {@link Engine#launch}.
  *
  * @param child the job that was started; null unless {@code answer} is {@link EngineAnswer.Accepted}
  */
@@ -15,7 +15,7 @@ public record Launch(EngineAnswer answer, @Nullable JobKey child) {
         Required.value("Launch.answer", answer);
     }
 
-    /** The job that was started; throws {@code IllegalStateException} with the answer if none was. */
+    /** The job that was started; throws {@code IllegalStateException} with the response if none was. */
     public JobKey job() {
         if (child == null) {
             throw new IllegalStateException("no child was started: " + answer);

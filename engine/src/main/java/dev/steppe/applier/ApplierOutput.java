@@ -13,6 +13,6 @@ public interface ApplierOutput {
     /** Make this node ineligible: {@code refusalCount} plans failed on it within the window. */
     void close(String nodeId, int refusalCount);
 
-    /** The answer to the plan that was offered with {@code ticket}. */
-    void answer(long ticket, PlanAnswer answer);
+    /** The response to the plan that was offered with {@code ticket}. */
+    void answer(long ticket, PlanAnswer response);
 }

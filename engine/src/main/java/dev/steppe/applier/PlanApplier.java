@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A plan is verified against the newest view plus the plans in flight: those in the batch, those proposed, and those
  * in applied entries that the base view does not contain yet. Refused rows are left out and counted; a plan without an
- * accepted row is answered without an entry. If it conflicts only with plans in flight, that answer waits for them,
+ * accepted row is answered without an entry. If it conflicts only with plans in flight, that response waits for them,
  * because no view shows them earlier.
  *
  * <p>Each duty cycle takes plans out of the mailbox, calls {@link #observe} with the newest view, {@link #offer} with
@@ -90,7 +90,7 @@ public final class PlanApplier {
             entry.plans().forEach(plan -> output.answer(plan.ticket(), new PlanAnswer.Unknown()));
         }
         batch.plans().forEach(plan -> output.answer(plan.ticket(), new PlanAnswer.Unknown()));
-        parked.forEach(one -> output.answer(one.ticket(), new PlanAnswer.Unknown()));
+        parked.forEach(refusal -> output.answer(refusal.ticket(), new PlanAnswer.Unknown()));
         proposed.clear();
         applied.clear();
         parked.clear();
@@ -298,11 +298,11 @@ public final class PlanApplier {
                 throw Invariant.broken("answers out of order: sequence", outcome.sequence(), plan.sequence());
             }
             counters.count(outcome);
-            output.answer(plan.ticket(), answer(plan, outcome, judged.index()));
+            output.answer(plan.ticket(), response(plan, outcome, judged.index()));
         }
     }
 
-    private static PlanAnswer answer(InFlightPlan plan, PlanOutcome outcome, long index) {
+    private static PlanAnswer response(InFlightPlan plan, PlanOutcome outcome, long index) {
         boolean isFull = plan.refusedCount() == 0;
         if (outcome.isFull()) {
             return isFull
@@ -320,8 +320,8 @@ public final class PlanApplier {
         PlanEntry oldest = proposed.isEmpty() ? batch : proposed.peek();
         long answered = oldest.planCount() == 0 ? lastSequence : oldest.firstSequence() - 1;
         while (!parked.isEmpty() && parked.peek().afterSequence() <= answered) {
-            Parked one = parked.poll();
-            output.answer(one.ticket(), new PlanAnswer.Refused(index, one.reason()));
+            Parked refusal = parked.poll();
+            output.answer(refusal.ticket(), new PlanAnswer.Refused(index, refusal.reason()));
         }
     }
 

@@ -38,16 +38,16 @@ public final class PlanCommitter {
 
     /** The same for several plans, which are verified in order and share entries. Answers are in no fixed order. */
     public List<PlanAnswer> commit(List<Plan> plans, Function<Command, CommandOutcome> log) {
-        List<PlanAnswer> answers = new ArrayList<>(plans.size());
+        List<PlanAnswer> responses = new ArrayList<>(plans.size());
         observe();
         for (Plan plan : plans) {
             if (!applier.hasCapacity()) {
                 writeAll(log);
             }
-            offer(plan, answers::add);
+            offer(plan, responses::add);
         }
         writeAll(log);
-        return answers;
+        return responses;
     }
 
     private void writeAll(Function<Command, CommandOutcome> log) {
@@ -65,9 +65,9 @@ public final class PlanCommitter {
         applier.observe(views.get());
     }
 
-    /** Verifies a plan; {@code answered} is called during this or a later step. */
-    public void offer(Plan plan, Consumer<PlanAnswer> answered) {
-        unanswered.put(++lastTicket, answered);
+    /** Verifies a plan; {@code onResponse} is called during this or a later step. */
+    public void offer(Plan plan, Consumer<PlanAnswer> onResponse) {
+        unanswered.put(++lastTicket, onResponse);
         applier.offer(lastTicket, plan);
     }
 
@@ -105,8 +105,8 @@ public final class PlanCommitter {
         }
 
         @Override
-        public void answer(long ticket, PlanAnswer answer) {
-            Objects.requireNonNull(unanswered.remove(ticket)).accept(answer);
+        public void answer(long ticket, PlanAnswer response) {
+            Objects.requireNonNull(unanswered.remove(ticket)).accept(response);
         }
     }
 }

@@ -18,13 +18,13 @@ public final class MemoryMax {
         long before = 0;
         long main = 0;
         long after = 0;
-        boolean isAsked = false;
+        boolean isRequested = false;
         for (Task task : group.tasks()) {
             TaskNeeds needs = task.needs();
             if (needs.memoryMaxMb() == UNLIMITED) {
                 return UNLIMITED;
             }
-            isAsked |= needs.memoryMaxMb() > 0;
+            isRequested |= needs.memoryMaxMb() > 0;
             long mostMb = (long) Math.max(needs.memoryMaxMb(), task.memoryMb()) + needs.secretsMb();
             switch (task.life().phase()) {
                 case PRESTART -> {
@@ -36,6 +36,6 @@ public final class MemoryMax {
             }
         }
         long mostMb = Math.max(before, Math.max(main, after));
-        return isAsked ? (int) Math.min(Integer.MAX_VALUE, mostMb) : 0;
+        return isRequested ? (int) Math.min(Integer.MAX_VALUE, mostMb) : 0;
     }
 }

@@ -3,8 +3,9 @@ package dev.steppe.capacity;
 import dev.steppe.model.job.Resources;
 
 /**
- * Checks whether requested resources fit the free capacity of a node ({@code engine/docs/reference/capacity.md#what-must-fit}).
- * The result is an int code, so that a scan over thousands of nodes allocates nothing. Stateless, any thread.
+ * Checks whether requested resources fit the free capacity of a node
+ * ({@code engine/docs/reference/capacity.md#what-must-fit}). The result is an int code, so that a scan over thousands
+ * of nodes allocates nothing. Stateless, any thread.
  */
 public final class NodeFit {
     /** Everything fits. */
@@ -32,14 +33,19 @@ public final class NodeFit {
 
     /** The same with separate amounts, which must be 0 or more. */
     public static int check(
-            int freeCpuMhz, int freeMemoryMb, int freeDiskMb, int askCpuMhz, int askMemoryMb, int askDiskMb) {
-        if (askCpuMhz > freeCpuMhz) {
+            int freeCpuMhz,
+            int freeMemoryMb,
+            int freeDiskMb,
+            int requestedCpuMhz,
+            int requestedMemoryMb,
+            int requestedDiskMb) {
+        if (requestedCpuMhz > freeCpuMhz) {
             return SHORT_OF_CPU;
         }
-        if (askMemoryMb > freeMemoryMb) {
+        if (requestedMemoryMb > freeMemoryMb) {
             return SHORT_OF_MEMORY;
         }
-        return askDiskMb > freeDiskMb ? SHORT_OF_DISK : FITS;
+        return requestedDiskMb > freeDiskMb ? SHORT_OF_DISK : FITS;
     }
 
     /** The dimension of {@code code}; rejects {@link #FITS} and unknown codes. */

@@ -60,9 +60,9 @@ public final class Occupancy {
 
     /** Marks as in use what the allocations hold. */
     public void takeAll(Collection<Allocation> allocations) {
-        for (Allocation one : allocations) {
-            if (!one.held().isNone()) {
-                take(one.held());
+        for (Allocation allocation : allocations) {
+            if (!allocation.held().isNone()) {
+                take(allocation.held());
             }
         }
     }
@@ -163,9 +163,9 @@ public final class Occupancy {
     }
 
     private boolean hasDevice(String group, String instance) {
-        for (DeviceGroup one : node.equipment().devices()) {
-            if (one.id().equals(group)) {
-                return one.instances().stream().anyMatch(there -> there.id().equals(instance) && there.healthy());
+        for (DeviceGroup model : node.equipment().devices()) {
+            if (model.id().equals(group)) {
+                return model.instances().stream().anyMatch(there -> there.id().equals(instance) && there.healthy());
             }
         }
         return false;

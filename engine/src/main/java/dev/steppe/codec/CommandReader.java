@@ -108,15 +108,15 @@ final class CommandReader {
                 .wrapAndApplyHeader(buffer, offset, cursor.block(CreateEvaluationsDecoder.BLOCK_LENGTH));
         int rowCount = cursor.rows(message, AskedDecoder.sbeBlockLength());
         AskedDecoder rows = message.asked();
-        List<Asked> asked = new ArrayList<>(rowCount);
+        List<Asked> requested = new ArrayList<>(rowCount);
         for (int i = 0; i < rowCount; i++) {
             cursor.row(message, AskedDecoder.sbeBlockLength());
             rows.next();
             Evaluation.Trigger trigger = EnumCodec.TRIGGER.constant(rows.trigger());
-            asked.add(new Asked(cursor.jobKey(message), trigger, rows.waitUntilMs(), rows.deploymentId()));
+            requested.add(new Asked(cursor.jobKey(message), trigger, rows.waitUntilMs(), rows.deploymentId()));
         }
         cursor.end(message);
-        return new CreateEvaluations(asked);
+        return new CreateEvaluations(requested);
     }
 
     private static Command concludeEvaluations(WireCursor cursor, DirectBuffer buffer, int offset)

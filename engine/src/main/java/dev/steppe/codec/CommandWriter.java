@@ -119,13 +119,13 @@ final class CommandWriter {
         CreateEvaluationsEncoder message = new CreateEvaluationsEncoder().wrapAndApplyHeader(buffer, offset, header);
         AskedEncoder rows =
                 message.askedCount(WireCursor.rowCount(command.asked().size()));
-        for (Asked asked : command.asked()) {
+        for (Asked request : command.asked()) {
             rows.next()
-                    .trigger(EnumCodec.TRIGGER.code(asked.trigger()))
-                    .waitUntilMs(asked.waitUntilMs())
-                    .deploymentId(asked.deploymentId())
-                    .jobNamespace(asked.job().namespace())
-                    .jobId(asked.job().id());
+                    .trigger(EnumCodec.TRIGGER.code(request.trigger()))
+                    .waitUntilMs(request.waitUntilMs())
+                    .deploymentId(request.deploymentId())
+                    .jobNamespace(request.job().namespace())
+                    .jobId(request.job().id());
         }
         return message.limit();
     }

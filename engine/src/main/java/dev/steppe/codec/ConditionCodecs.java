@@ -9,16 +9,17 @@ import java.util.List;
 /** Codecs of conditions on nodes: constraints, affinities and spreads. */
 final class ConditionCodecs {
     static final ValueCodec<Constraint> CONSTRAINT = ValueCodec.of(
-            (one, out) -> {
-                out.text(one.left());
-                // An operator with another than its usual spelling is stored as OTHER, with its text.
-                Constraint.Operator operator = one.operator();
-                boolean isUsual = one.operand().equals(operator.text()) && operator != Constraint.Operator.OTHER;
-                EnumCodec.OPERATOR.put(isUsual ? operator : Constraint.Operator.OTHER, out);
-                if (!isUsual) {
-                    out.text(one.operand());
+            (constraint, out) -> {
+                out.text(constraint.left());
+                // An operator with another than its default spelling is stored as OTHER, with its text.
+                Constraint.Operator operator = constraint.operator();
+                boolean isDefault =
+                        constraint.operand().equals(operator.text()) && operator != Constraint.Operator.OTHER;
+                EnumCodec.OPERATOR.put(isDefault ? operator : Constraint.Operator.OTHER, out);
+                if (!isDefault) {
+                    out.text(constraint.operand());
                 }
-                out.text(one.right());
+                out.text(constraint.right());
             },
             in -> {
                 String left = in.text();
@@ -30,30 +31,30 @@ final class ConditionCodecs {
     static final ValueCodec<List<Constraint>> CONSTRAINTS = CONSTRAINT.rows();
 
     static final ValueCodec<List<Affinity>> AFFINITIES = ValueCodec.<Affinity>of(
-                    (one, out) -> {
-                        CONSTRAINT.put(one.condition(), out);
-                        out.var(one.weight());
+                    (affinity, out) -> {
+                        CONSTRAINT.put(affinity.condition(), out);
+                        out.var(affinity.weight());
                     },
                     in -> new Affinity(CONSTRAINT.take(in), in.number()))
             .rows();
 
     private static final ValueCodec<List<Spread.Share>> SHARES = ValueCodec.<Spread.Share>of(
-                    (one, out) -> out.text(one.value()).var(one.percent()),
+                    (share, out) -> out.text(share.value()).var(share.percent()),
                     in -> new Spread.Share(in.text(), in.number()))
             .rows();
 
     private static final ValueCodec<List<Spread>> SPREADS = ValueCodec.<Spread>of(
-                    (one, out) -> {
-                        out.text(one.attribute()).var(one.weight());
-                        SHARES.put(one.shares(), out);
+                    (spread, out) -> {
+                        out.text(spread.attribute()).var(spread.weight());
+                        SHARES.put(spread.shares(), out);
                     },
                     in -> new Spread(in.text(), in.number(), SHARES.take(in)))
             .rows();
 
     static final ValueCodec<Preferences> PREFERENCES = ValueCodec.<Preferences>of(
-                    (one, out) -> {
-                        AFFINITIES.put(one.affinities(), out);
-                        SPREADS.put(one.spreads(), out);
+                    (preferences, out) -> {
+                        AFFINITIES.put(preferences.affinities(), out);
+                        SPREADS.put(preferences.spreads(), out);
                     },
                     in -> new Preferences(AFFINITIES.take(in), SPREADS.take(in)))
             .unless(Preferences.NONE);

@@ -170,7 +170,7 @@ public final class EnumCodec<E extends Enum<E>> implements ValueCodec<E> {
     static final EnumCodec<TaskLife.Phase> PHASE = new EnumCodec<>(
             List.of(TaskLife.Phase.PRESTART, TaskLife.Phase.MAIN, TaskLife.Phase.POSTSTART, TaskLife.Phase.POSTSTOP));
 
-    static final EnumCodec<VolumeAsk.Kind> VOLUME_ASK_KIND =
+    static final EnumCodec<VolumeAsk.Kind> VOLUME_REQUEST_KIND =
             new EnumCodec<>(List.of(VolumeAsk.Kind.HOST, VolumeAsk.Kind.CSI));
 
     public static final EnumCodec<NodeRow.Eligibility> ELIGIBILITY = new EnumCodec<>(

@@ -9,18 +9,18 @@ record FailureCodec(List<GroupFailure> failures, Waiting waiting) {
     static final FailureCodec NONE = new FailureCodec(List.of(), Waiting.NONE);
 
     private static final ValueCodec<Waiting> WAITING = ValueCodec.<Waiting>of(
-                    (one, out) -> {
-                        PlacementCodecs.BLOCKAGE.put(one.blockage(), out);
-                        out.text(one.nodeId());
-                        EnumCodec.TRIGGER.putOptional(one.trigger(), out);
+                    (waiter, out) -> {
+                        PlacementCodecs.BLOCKAGE.put(waiter.blockage(), out);
+                        out.text(waiter.nodeId());
+                        EnumCodec.TRIGGER.putOptional(waiter.trigger(), out);
                     },
                     in -> new Waiting(PlacementCodecs.BLOCKAGE.take(in), in.text(), EnumCodec.TRIGGER.takeOptional(in)))
             .unless(Waiting.NONE);
 
     static final ValueCodec<FailureCodec> FORM = ValueCodec.of(
-            (one, out) -> {
-                PlacementCodecs.FAILURES.put(one.failures(), out);
-                WAITING.put(one.waiting(), out);
+            (codec, out) -> {
+                PlacementCodecs.FAILURES.put(codec.failures(), out);
+                WAITING.put(codec.waiting(), out);
             },
             in -> new FailureCodec(PlacementCodecs.FAILURES.take(in), WAITING.take(in)));
 }

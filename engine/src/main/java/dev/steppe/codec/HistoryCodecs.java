@@ -13,8 +13,9 @@ public final class HistoryCodecs {
 
     /** The reported states of an allocation's tasks; one byte if there are none. */
     static final ValueCodec<History.Tasks> TASKS = ValueCodec.<History.Tasks>of(
-                    (one, out) ->
-                            out.var(one.finishedAtMs()).flag(one.hasSucceeded()).var(one.runningSinceMs()),
+                    (tasks, out) -> out.var(tasks.finishedAtMs())
+                            .flag(tasks.hasSucceeded())
+                            .var(tasks.runningSinceMs()),
                     in -> new History.Tasks(in.var(), in.flag(), in.var()))
             .unless(History.Tasks.UNHEARD);
 
@@ -22,43 +23,43 @@ public final class HistoryCodecs {
     static final ValueCodec<List<History.Tasks>> REPORTED = TASKS.rows();
 
     private static final ValueCodec<List<History.Attempt>> ATTEMPTS = ValueCodec.<History.Attempt>of(
-                    (one, out) -> {
-                        out.var(one.atMs());
-                        BasicCodecs.ALLOCATION_ID.putOptional(one.previous(), out);
-                        out.text(one.previousNodeId()).var(one.delayMs());
+                    (attempt, out) -> {
+                        out.var(attempt.atMs());
+                        BasicCodecs.ALLOCATION_ID.putOptional(attempt.previous(), out);
+                        out.text(attempt.previousNodeId()).var(attempt.delayMs());
                     },
                     in -> new History.Attempt(
                             in.var(), BasicCodecs.ALLOCATION_ID.takeOptional(in), in.text(), in.var()))
             .rows();
 
     private static final ValueCodec<History.Tracker> TRACKER = ValueCodec.<History.Tracker>of(
-                    (one, out) -> {
-                        ATTEMPTS.put(one.attempts(), out);
-                        EnumCodec.LAST_ATTEMPT.put(one.last(), out);
+                    (tracker, out) -> {
+                        ATTEMPTS.put(tracker.attempts(), out);
+                        EnumCodec.LAST_ATTEMPT.put(tracker.last(), out);
                     },
                     in -> new History.Tracker(ATTEMPTS.take(in), EnumCodec.LAST_ATTEMPT.take(in)))
             .unless(History.Tracker.NONE);
 
     private static final ValueCodec<List<History.ServerState>> STATES = ValueCodec.<History.ServerState>of(
-                    (one, out) -> {
-                        EnumCodec.CLIENT_STATUS.put(one.client(), out);
-                        out.var(one.atMs());
+                    (state, out) -> {
+                        EnumCodec.CLIENT_STATUS.put(state.client(), out);
+                        out.var(state.atMs());
                     },
                     in -> new History.ServerState(EnumCodec.CLIENT_STATUS.take(in), in.var()))
             .rows();
 
     /** The history of an allocation; one byte if it is empty, and about twelve if the allocation only runs. */
     public static final ValueCodec<History> HISTORY = ValueCodec.<History>of(
-                    (one, out) -> {
-                        BasicCodecs.ALLOCATION_ID.putOptional(one.next(), out);
-                        BasicCodecs.ALLOCATION_ID.putOptional(one.preemptedBy(), out);
-                        TRANSITION.put(one.transition(), out);
-                        TRACKER.put(one.tracker(), out);
-                        out.var(one.followUpEvalId());
-                        STATES.put(one.states(), out);
-                        TASKS.put(one.tasks(), out);
+                    (history, out) -> {
+                        BasicCodecs.ALLOCATION_ID.putOptional(history.next(), out);
+                        BasicCodecs.ALLOCATION_ID.putOptional(history.preemptedBy(), out);
+                        TRANSITION.put(history.transition(), out);
+                        TRACKER.put(history.tracker(), out);
+                        out.var(history.followUpEvalId());
+                        STATES.put(history.states(), out);
+                        TASKS.put(history.tasks(), out);
                         // The difference takes fewer bytes than the time.
-                        out.var(one.createTimeMs()).var(one.modifyTimeMs() - one.createTimeMs());
+                        out.var(history.createTimeMs()).var(history.modifyTimeMs() - history.createTimeMs());
                     },
                     HistoryCodecs::takeHistory)
             .unless(History.NONE);

@@ -15,37 +15,37 @@ import java.util.SortedMap;
 /** Codecs of job specs and of their versions. */
 public final class JobCodecs {
     private static final ValueCodec<Lineage.Periodic> PERIODIC = ValueCodec.of(
-            (one, out) -> {
-                out.flag(one.enabled());
-                BasicCodecs.TEXTS.put(one.crons(), out);
-                out.flag(one.prohibitOverlap()).text(one.timeZone());
+            (periodic, out) -> {
+                out.flag(periodic.enabled());
+                BasicCodecs.TEXTS.put(periodic.crons(), out);
+                out.flag(periodic.prohibitOverlap()).text(periodic.timeZone());
             },
             in -> new Lineage.Periodic(in.flag(), BasicCodecs.TEXTS.take(in), in.flag(), in.text()));
 
     private static final ValueCodec<Lineage.Parameterized> PARAMETERIZED = ValueCodec.of(
-            (one, out) -> {
-                EnumCodec.PAYLOAD_RULE.put(one.payload(), out);
-                BasicCodecs.TEXTS.put(one.metaRequired(), out);
-                BasicCodecs.TEXTS.put(one.metaOptional(), out);
+            (parameterized, out) -> {
+                EnumCodec.PAYLOAD_RULE.put(parameterized.payload(), out);
+                BasicCodecs.TEXTS.put(parameterized.metaRequired(), out);
+                BasicCodecs.TEXTS.put(parameterized.metaOptional(), out);
             },
             in -> new Lineage.Parameterized(
                     EnumCodec.PAYLOAD_RULE.take(in), BasicCodecs.TEXTS.take(in), BasicCodecs.TEXTS.take(in)));
 
     private static final ValueCodec<Lineage> LINEAGE = ValueCodec.<Lineage>of(
-                    (one, out) -> {
-                        PERIODIC.putOptional(one.periodic(), out);
-                        PARAMETERIZED.putOptional(one.parameterized(), out);
-                        out.text(one.parentId()).flag(one.dispatched());
+                    (lineage, out) -> {
+                        PERIODIC.putOptional(lineage.periodic(), out);
+                        PARAMETERIZED.putOptional(lineage.parameterized(), out);
+                        out.text(lineage.parentId()).flag(lineage.dispatched());
                     },
                     in -> new Lineage(PERIODIC.takeOptional(in), PARAMETERIZED.takeOptional(in), in.text(), in.flag()))
             .unless(Lineage.NONE);
 
     private static final ValueCodec<List<RegionSpec>> REGIONS = ValueCodec.<RegionSpec>of(
-                    (one, out) -> {
-                        out.text(one.name()).var(one.count());
-                        BasicCodecs.TEXTS.put(one.datacenters(), out);
-                        BasicCodecs.TEXT_MAP.put(one.meta(), out);
-                        out.text(one.nodePool());
+                    (spec, out) -> {
+                        out.text(spec.name()).var(spec.count());
+                        BasicCodecs.TEXTS.put(spec.datacenters(), out);
+                        BasicCodecs.TEXT_MAP.put(spec.meta(), out);
+                        out.text(spec.nodePool());
                     },
                     in -> new RegionSpec(
                             in.text(),
@@ -56,12 +56,12 @@ public final class JobCodecs {
             .rows();
 
     private static final ValueCodec<Multiregion.Replaced> REPLACED = ValueCodec.of(
-            (one, out) -> {
-                BasicCodecs.TEXTS.put(one.datacenters(), out);
-                out.text(one.nodePool());
-                BasicCodecs.TEXT_MAP.put(one.meta(), out);
-                BasicCodecs.TEXTS.put(one.uncountedGroups(), out);
-                BasicCodecs.TEXTS.put(one.formerRegions(), out);
+            (replaced, out) -> {
+                BasicCodecs.TEXTS.put(replaced.datacenters(), out);
+                out.text(replaced.nodePool());
+                BasicCodecs.TEXT_MAP.put(replaced.meta(), out);
+                BasicCodecs.TEXTS.put(replaced.uncountedGroups(), out);
+                BasicCodecs.TEXTS.put(replaced.formerRegions(), out);
             },
             in -> new Multiregion.Replaced(
                     BasicCodecs.TEXTS.take(in),
@@ -79,19 +79,19 @@ public final class JobCodecs {
             ValueCodec.of(JobCodecs::putMultiregion, JobCodecs::takeMultiregion);
 
     private static final ValueCodec<List<Task>> TASKS = ValueCodec.<Task>of(
-                    (one, out) -> {
-                        out.text(one.name())
-                                .text(one.driver())
-                                .var(one.cpuMhz())
-                                .var(one.memoryMb());
-                        ConditionCodecs.CONSTRAINTS.put(one.constraints(), out);
-                        BasicCodecs.TEXT_MAP.put(one.env(), out);
-                        BasicCodecs.TEXT_MAP.put(one.meta(), out);
-                        BasicCodecs.OPAQUE.put(one.opaque(), out);
-                        BasicCodecs.OPAQUE.put(one.loose(), out);
-                        ConditionCodecs.AFFINITIES.put(one.affinities(), out);
-                        RequirementCodecs.TASK.put(one.needs(), out);
-                        RequirementCodecs.LIFE.put(one.life(), out);
+                    (task, out) -> {
+                        out.text(task.name())
+                                .text(task.driver())
+                                .var(task.cpuMhz())
+                                .var(task.memoryMb());
+                        ConditionCodecs.CONSTRAINTS.put(task.constraints(), out);
+                        BasicCodecs.TEXT_MAP.put(task.env(), out);
+                        BasicCodecs.TEXT_MAP.put(task.meta(), out);
+                        BasicCodecs.OPAQUE.put(task.opaque(), out);
+                        BasicCodecs.OPAQUE.put(task.loose(), out);
+                        ConditionCodecs.AFFINITIES.put(task.affinities(), out);
+                        RequirementCodecs.TASK.put(task.needs(), out);
+                        RequirementCodecs.LIFE.put(task.life(), out);
                     },
                     in -> new Task(
                             in.text(),
@@ -109,18 +109,18 @@ public final class JobCodecs {
             .rows();
 
     static final ValueCodec<List<TaskGroup>> GROUPS = ValueCodec.<TaskGroup>of(
-                    (one, out) -> {
-                        out.text(one.name()).var(one.count());
-                        ConditionCodecs.CONSTRAINTS.put(one.constraints(), out);
-                        TASKS.put(one.tasks(), out);
-                        PolicyCodecs.UPDATE.put(one.update(), out);
-                        out.var(one.diskMb());
-                        BasicCodecs.TEXT_MAP.put(one.meta(), out);
-                        BasicCodecs.OPAQUE.put(one.opaque(), out);
-                        BasicCodecs.OPAQUE.put(one.loose(), out);
-                        ConditionCodecs.PREFERENCES.put(one.preferences(), out);
-                        PolicyCodecs.GROUP.put(one.policies(), out);
-                        RequirementCodecs.GROUP.put(one.needs(), out);
+                    (group, out) -> {
+                        out.text(group.name()).var(group.count());
+                        ConditionCodecs.CONSTRAINTS.put(group.constraints(), out);
+                        TASKS.put(group.tasks(), out);
+                        PolicyCodecs.UPDATE.put(group.update(), out);
+                        out.var(group.diskMb());
+                        BasicCodecs.TEXT_MAP.put(group.meta(), out);
+                        BasicCodecs.OPAQUE.put(group.opaque(), out);
+                        BasicCodecs.OPAQUE.put(group.loose(), out);
+                        ConditionCodecs.PREFERENCES.put(group.preferences(), out);
+                        PolicyCodecs.GROUP.put(group.policies(), out);
+                        RequirementCodecs.GROUP.put(group.needs(), out);
                     },
                     in -> new TaskGroup(
                             in.text(),
@@ -141,12 +141,12 @@ public final class JobCodecs {
 
     /** A whole job spec. */
     public static final ValueCodec<Job> JOB = ValueCodec.of(
-            (one, out) -> {
-                BasicCodecs.JOB_KEY.put(one.key(), out);
-                out.text(one.name());
-                putBeforeGroups(one, out);
-                GROUPS.put(one.groups(), out);
-                putAfterGroups(one, out);
+            (job, out) -> {
+                BasicCodecs.JOB_KEY.put(job.key(), out);
+                out.text(job.name());
+                putBeforeGroups(job, out);
+                GROUPS.put(job.groups(), out);
+                putAfterGroups(job, out);
             },
             in -> takeRest(BasicCodecs.JOB_KEY.take(in), in.text(), in));
 
@@ -156,20 +156,20 @@ public final class JobCodecs {
     private JobCodecs() {}
 
     /** Writes what stands between name and groups. */
-    static void putBeforeGroups(Job one, ValueWriter out) {
-        out.var(one.priority()).flag(one.allAtOnce());
-        BasicCodecs.TEXTS.put(one.datacenters(), out);
-        ConditionCodecs.CONSTRAINTS.put(one.constraints(), out);
-        BasicCodecs.TEXT_MAP.put(one.meta(), out);
+    static void putBeforeGroups(Job job, ValueWriter out) {
+        out.var(job.priority()).flag(job.allAtOnce());
+        BasicCodecs.TEXTS.put(job.datacenters(), out);
+        ConditionCodecs.CONSTRAINTS.put(job.constraints(), out);
+        BasicCodecs.TEXT_MAP.put(job.meta(), out);
     }
 
-    static void putAfterGroups(Job one, ValueWriter out) {
-        MULTIREGION.putOptional(one.multiregion(), out);
-        BasicCodecs.OPAQUE.put(one.opaque(), out);
-        EnumCodec.JOB_TYPE.put(one.type(), out);
-        POOL.put(one.nodePool(), out);
-        ConditionCodecs.PREFERENCES.put(one.preferences(), out);
-        LINEAGE.put(one.lineage(), out);
+    static void putAfterGroups(Job job, ValueWriter out) {
+        MULTIREGION.putOptional(job.multiregion(), out);
+        BasicCodecs.OPAQUE.put(job.opaque(), out);
+        EnumCodec.JOB_TYPE.put(job.type(), out);
+        POOL.put(job.nodePool(), out);
+        ConditionCodecs.PREFERENCES.put(job.preferences(), out);
+        LINEAGE.put(job.lineage(), out);
     }
 
     /** Moves from the end of the name to the meta. */
@@ -199,17 +199,17 @@ public final class JobCodecs {
                 LINEAGE.take(in));
     }
 
-    private static void putMultiregion(Multiregion one, ValueWriter out) {
-        int parts = (one.replaced() == null ? 0 : HAS_REPLACED)
-                | (one.unscaledCounts().isEmpty() ? 0 : HAS_UNSCALED_COUNTS);
-        StrategyCodec.putHead(one.strategy(), parts, out);
-        REGIONS.put(one.regions(), out);
-        StrategyCodec.putRest(one.strategy(), out);
-        if (one.replaced() != null) {
-            REPLACED.put(one.replaced(), out);
+    private static void putMultiregion(Multiregion multiregion, ValueWriter out) {
+        int parts = (multiregion.replaced() == null ? 0 : HAS_REPLACED)
+                | (multiregion.unscaledCounts().isEmpty() ? 0 : HAS_UNSCALED_COUNTS);
+        StrategyCodec.putHead(multiregion.strategy(), parts, out);
+        REGIONS.put(multiregion.regions(), out);
+        StrategyCodec.putRest(multiregion.strategy(), out);
+        if (multiregion.replaced() != null) {
+            REPLACED.put(multiregion.replaced(), out);
         }
-        if (!one.unscaledCounts().isEmpty()) {
-            COUNTS.put(one.unscaledCounts(), out);
+        if (!multiregion.unscaledCounts().isEmpty()) {
+            COUNTS.put(multiregion.unscaledCounts(), out);
         }
     }
 

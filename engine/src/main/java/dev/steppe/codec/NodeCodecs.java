@@ -18,80 +18,80 @@ public final class NodeCodecs {
     private static final ValueCodec<List<Integer>> CORE_IDS = BasicCodecs.NUMBER.rows();
 
     private static final ValueCodec<Equipment.Cores> CORES = ValueCodec.of(
-            (one, out) -> {
-                CORE_IDS.put(one.ids(), out);
-                out.var(one.coreMhz());
+            (cores, out) -> {
+                CORE_IDS.put(cores.ids(), out);
+                out.var(cores.coreMhz());
             },
             in -> new Equipment.Cores(CORE_IDS.take(in), in.number()));
 
     private static final ValueCodec<List<DeviceGroup.Instance>> INSTANCES = ValueCodec.<DeviceGroup.Instance>of(
-                    (one, out) -> out.text(one.id()).flag(one.healthy()),
+                    (instance, out) -> out.text(instance.id()).flag(instance.healthy()),
                     in -> new DeviceGroup.Instance(in.text(), in.flag()))
             .rows();
 
     private static final ValueCodec<List<DeviceGroup>> DEVICES = ValueCodec.<DeviceGroup>of(
-                    (one, out) -> {
-                        out.text(one.vendor()).text(one.type()).text(one.name());
-                        INSTANCES.put(one.instances(), out);
-                        BasicCodecs.TEXT_MAP.put(one.attributes(), out);
+                    (group, out) -> {
+                        out.text(group.vendor()).text(group.type()).text(group.name());
+                        INSTANCES.put(group.instances(), out);
+                        BasicCodecs.TEXT_MAP.put(group.attributes(), out);
                     },
                     in -> new DeviceGroup(
                             in.text(), in.text(), in.text(), INSTANCES.take(in), BasicCodecs.TEXT_MAP.take(in)))
             .rows();
 
     private static final ValueCodec<List<Equipment.PortRange>> PORT_RANGES = ValueCodec.<Equipment.PortRange>of(
-                    (one, out) -> out.var(one.first()).var(one.last()),
+                    (range, out) -> out.var(range.first()).var(range.last()),
                     in -> new Equipment.PortRange(in.number(), in.number()))
             .rows();
 
     private static final ValueCodec<List<NodeNetwork.Address>> ADDRESSES = ValueCodec.<NodeNetwork.Address>of(
-                    (one, out) -> {
-                        out.text(one.alias()).text(one.address());
-                        PORT_RANGES.put(one.reserved(), out);
+                    (address, out) -> {
+                        out.text(address.alias()).text(address.address());
+                        PORT_RANGES.put(address.reserved(), out);
                     },
                     in -> new NodeNetwork.Address(in.text(), in.text(), PORT_RANGES.take(in)))
             .rows();
 
     private static final ValueCodec<List<NodeNetwork>> NETWORKS = ValueCodec.<NodeNetwork>of(
-                    (one, out) -> {
-                        out.text(one.mode()).text(one.device());
-                        ADDRESSES.put(one.addresses(), out);
+                    (network, out) -> {
+                        out.text(network.mode()).text(network.device());
+                        ADDRESSES.put(network.addresses(), out);
                     },
                     in -> new NodeNetwork(in.text(), in.text(), ADDRESSES.take(in)))
             .rows();
 
     private static final ValueCodec<Equipment.Ports> PORTS = ValueCodec.<Equipment.Ports>of(
-                    (one, out) -> {
-                        out.var(one.dynamicMin()).var(one.dynamicMax());
-                        PORT_RANGES.put(one.reserved(), out);
+                    (ports, out) -> {
+                        out.var(ports.dynamicMin()).var(ports.dynamicMax());
+                        PORT_RANGES.put(ports.reserved(), out);
                     },
                     in -> new Equipment.Ports(in.number(), in.number(), PORT_RANGES.take(in)))
             .unless(Equipment.Ports.DEFAULT);
 
     private static final ValueCodec<SortedMap<String, Equipment.HostVolume>> VOLUMES =
             ValueCodec.<Equipment.HostVolume>of(
-                            (one, out) -> out.flag(one.readOnly()).text(one.volumeId()),
+                            (volume, out) -> out.flag(volume.readOnly()).text(volume.volumeId()),
                             in -> new Equipment.HostVolume(in.flag(), in.text()))
                     .byName();
 
     private static final ValueCodec<SortedMap<String, Equipment.Plugin>> PLUGINS = ValueCodec.<Equipment.Plugin>of(
-                    (one, out) -> {
-                        out.flag(one.healthy()).var(one.volumesMax());
-                        BasicCodecs.TEXT_MAP.put(one.topology(), out);
+                    (plugin, out) -> {
+                        out.flag(plugin.healthy()).var(plugin.volumesMax());
+                        BasicCodecs.TEXT_MAP.put(plugin.topology(), out);
                     },
                     in -> new Equipment.Plugin(in.flag(), in.number(), BasicCodecs.TEXT_MAP.take(in)))
             .byName();
 
     private static final ValueCodec<Equipment> EQUIPMENT = ValueCodec.<Equipment>of(
-                    (one, out) -> {
-                        DRIVERS.put(one.drivers(), out);
-                        CORES.put(one.cores(), out);
-                        DEVICES.put(one.devices(), out);
-                        NETWORKS.put(one.networks(), out);
-                        PORTS.put(one.ports(), out);
-                        VOLUMES.put(one.volumes(), out);
-                        PLUGINS.put(one.plugins(), out);
-                        out.var(one.allocationsMax());
+                    (equipment, out) -> {
+                        DRIVERS.put(equipment.drivers(), out);
+                        CORES.put(equipment.cores(), out);
+                        DEVICES.put(equipment.devices(), out);
+                        NETWORKS.put(equipment.networks(), out);
+                        PORTS.put(equipment.ports(), out);
+                        VOLUMES.put(equipment.volumes(), out);
+                        PLUGINS.put(equipment.plugins(), out);
+                        out.var(equipment.allocationsMax());
                     },
                     in -> new Equipment(
                             DRIVERS.take(in),
@@ -108,13 +108,13 @@ public final class NodeCodecs {
 
     /** A whole node. */
     public static final ValueCodec<Node> NODE = ValueCodec.of(
-            (one, out) -> {
-                out.text(one.id()).text(one.datacenter()).text(one.name()).text(one.nodeClass());
-                BasicCodecs.TEXT_MAP.put(one.attributes(), out);
-                BasicCodecs.TEXT_MAP.put(one.meta(), out);
-                BasicCodecs.RESOURCES.put(one.capacity(), out);
-                POOL.put(one.nodePool(), out);
-                EQUIPMENT.put(one.equipment(), out);
+            (node, out) -> {
+                out.text(node.id()).text(node.datacenter()).text(node.name()).text(node.nodeClass());
+                BasicCodecs.TEXT_MAP.put(node.attributes(), out);
+                BasicCodecs.TEXT_MAP.put(node.meta(), out);
+                BasicCodecs.RESOURCES.put(node.capacity(), out);
+                POOL.put(node.nodePool(), out);
+                EQUIPMENT.put(node.equipment(), out);
             },
             NodeCodecs::takeNode);
 
@@ -123,33 +123,33 @@ public final class NodeCodecs {
 
     /** How a node is to be drained. */
     static final ValueCodec<DrainSpec> DRAIN_SPEC = ValueCodec.of(
-            (one, out) -> {
-                out.var(one.deadlineMs()).flag(one.ignoresSystemJobs());
-                BasicCodecs.TEXT_MAP.put(one.meta(), out);
+            (spec, out) -> {
+                out.var(spec.deadlineMs()).flag(spec.ignoresSystemJobs());
+                BasicCodecs.TEXT_MAP.put(spec.meta(), out);
             },
             in -> new DrainSpec(in.var(), in.flag(), BasicCodecs.TEXT_MAP.take(in)));
 
     private static final ValueCodec<Drain> DRAIN = ValueCodec.of(
-            (one, out) -> {
-                DRAIN_SPEC.put(one.spec(), out);
-                out.var(one.startTimeMs()).var(one.forceTimeMs());
+            (drain, out) -> {
+                DRAIN_SPEC.put(drain.spec(), out);
+                out.var(drain.startTimeMs()).var(drain.forceTimeMs());
             },
             in -> new Drain(DRAIN_SPEC.take(in), in.var(), in.var()));
 
     private static final ValueCodec<Drains.Ended> ENDED_DRAIN = ValueCodec.of(
-            (one, out) -> {
-                EnumCodec.DRAIN_OUTCOME.put(one.outcome(), out);
-                out.var(one.startTimeMs()).var(one.endTimeMs());
-                BasicCodecs.TEXT_MAP.put(one.meta(), out);
+            (ended, out) -> {
+                EnumCodec.DRAIN_OUTCOME.put(ended.outcome(), out);
+                out.var(ended.startTimeMs()).var(ended.endTimeMs());
+                BasicCodecs.TEXT_MAP.put(ended.meta(), out);
             },
             in -> new Drains.Ended(
                     EnumCodec.DRAIN_OUTCOME.take(in), in.var(), in.var(), BasicCodecs.TEXT_MAP.take(in)));
 
     /** The drains of a node. */
     public static final ValueCodec<Drains> DRAINS = ValueCodec.<Drains>of(
-                    (one, out) -> {
-                        DRAIN.putOptional(one.current(), out);
-                        ENDED_DRAIN.putOptional(one.last(), out);
+                    (drains, out) -> {
+                        DRAIN.putOptional(drains.current(), out);
+                        ENDED_DRAIN.putOptional(drains.last(), out);
                     },
                     in -> new Drains(DRAIN.takeOptional(in), ENDED_DRAIN.takeOptional(in)))
             .unless(Drains.NONE);

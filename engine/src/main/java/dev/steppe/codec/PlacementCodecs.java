@@ -15,55 +15,55 @@ public final class PlacementCodecs {
     private static final ValueCodec<SortedMap<String, Boolean>> CLASSES = BasicCodecs.FLAG.byName();
 
     private static final ValueCodec<List<Held.Port>> PORTS = ValueCodec.<Held.Port>of(
-                    (one, out) -> out.text(one.label())
-                            .var(one.number())
-                            .var(one.to())
-                            .text(one.address())
-                            .flag(one.shared()),
+                    (port, out) -> out.text(port.label())
+                            .var(port.number())
+                            .var(port.to())
+                            .text(port.address())
+                            .flag(port.shared()),
                     in -> new Held.Port(in.text(), in.number(), in.number(), in.text(), in.flag()))
             .rows();
 
     private static final ValueCodec<List<Held.Device>> DEVICES = ValueCodec.<Held.Device>of(
-                    (one, out) -> {
-                        out.text(one.task()).text(one.group());
-                        BasicCodecs.TEXTS.put(one.instances(), out);
-                        out.var(one.thousandths());
+                    (device, out) -> {
+                        out.text(device.task()).text(device.group());
+                        BasicCodecs.TEXTS.put(device.instances(), out);
+                        out.var(device.thousandths());
                     },
                     in -> new Held.Device(in.text(), in.text(), BasicCodecs.TEXTS.take(in), in.number()))
             .rows();
 
     /** Ports, cores and devices of an allocation; one byte if there are none. */
     public static final ValueCodec<Held> HELD = ValueCodec.<Held>of(
-                    (one, out) -> {
-                        PORTS.put(one.ports(), out);
-                        CORE_IDS.put(one.cores(), out);
-                        DEVICES.put(one.devices(), out);
-                        out.var(one.memoryMaxMb());
+                    (held, out) -> {
+                        PORTS.put(held.ports(), out);
+                        CORE_IDS.put(held.cores(), out);
+                        DEVICES.put(held.devices(), out);
+                        out.var(held.memoryMaxMb());
                     },
                     in -> new Held(PORTS.take(in), CORE_IDS.take(in), DEVICES.take(in), in.number()))
             .unless(Held.NONE);
 
     private static final ValueCodec<GroupFailure.Detail> DETAIL = ValueCodec.<GroupFailure.Detail>of(
-                    (one, out) -> {
-                        out.var(one.nodesInPool());
-                        COUNTS.put(one.availableIn(), out);
-                        COUNTS.put(one.classFiltered(), out);
-                        COUNTS.put(one.classExhausted(), out);
+                    (detail, out) -> {
+                        out.var(detail.nodesInPool());
+                        COUNTS.put(detail.availableIn(), out);
+                        COUNTS.put(detail.classFiltered(), out);
+                        COUNTS.put(detail.classExhausted(), out);
                     },
                     in -> new GroupFailure.Detail(in.number(), COUNTS.take(in), COUNTS.take(in), COUNTS.take(in)))
             .unless(GroupFailure.Detail.NONE);
 
     /** Why groups found no node. */
     static final ValueCodec<List<GroupFailure>> FAILURES = ValueCodec.<GroupFailure>of(
-                    (one, out) -> {
-                        out.text(one.group())
-                                .var(one.unplacedCount())
-                                .var(one.nodesEvaluated())
-                                .var(one.nodesFiltered())
-                                .var(one.nodesExhausted());
-                        COUNTS.put(one.filteredBy(), out);
-                        COUNTS.put(one.exhaustedBy(), out);
-                        DETAIL.put(one.detail(), out);
+                    (failure, out) -> {
+                        out.text(failure.group())
+                                .var(failure.unplacedCount())
+                                .var(failure.nodesEvaluated())
+                                .var(failure.nodesFiltered())
+                                .var(failure.nodesExhausted());
+                        COUNTS.put(failure.filteredBy(), out);
+                        COUNTS.put(failure.exhaustedBy(), out);
+                        DETAIL.put(failure.detail(), out);
                     },
                     in -> new GroupFailure(
                             in.text(),
@@ -81,16 +81,17 @@ public final class PlacementCodecs {
 
     /** The capacity changes that would wake a blocked evaluation; one byte if unknown. */
     static final ValueCodec<Blockage> BLOCKAGE = ValueCodec.<Blockage>of(
-                    (one, out) -> {
-                        CLASSES.put(one.classes(), out);
-                        out.flag(one.escaped());
-                        BasicCodecs.TEXTS.put(one.missing(), out);
-                        boolean hasAge = !one.since().equals(Blockage.Since.UNKNOWN);
+                    (blockage, out) -> {
+                        CLASSES.put(blockage.classes(), out);
+                        out.flag(blockage.escaped());
+                        BasicCodecs.TEXTS.put(blockage.missing(), out);
+                        boolean hasAge = !blockage.since().equals(Blockage.Since.UNKNOWN);
                         out.text(hasAge ? AGE_FOLLOWS : "");
                         if (hasAge) {
-                            out.var(one.since().evalId()).var(one.since().logTimeMs());
+                            out.var(blockage.since().evalId())
+                                    .var(blockage.since().logTimeMs());
                         }
-                        BasicCodecs.RESOURCES.put(one.least(), out);
+                        BasicCodecs.RESOURCES.put(blockage.least(), out);
                     },
                     in -> {
                         SortedMap<String, Boolean> classes = CLASSES.take(in);

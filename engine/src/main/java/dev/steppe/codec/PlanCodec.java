@@ -83,8 +83,9 @@ final class PlanCodec {
         if (isPlain) {
             return 0;
         }
-        List<PlanDetailCodec> extras =
-                plans.stream().map(one -> PlanDetailCodec.of(one.plan())).toList();
+        List<PlanDetailCodec> extras = plans.stream()
+                .map(numbered -> PlanDetailCodec.of(numbered.plan()))
+                .toList();
         PlanDetailCodec.FORM.put(extras, values.begin(nested, 0));
         return values.offset();
     }

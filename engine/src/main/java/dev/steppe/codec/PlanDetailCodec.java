@@ -32,9 +32,9 @@ record PlanDetailCodec(
             new PlanDetailCodec(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
     private static final ValueCodec<List<PlaceExtras>> PLACES = ValueCodec.<PlaceExtras>of(
-                    (one, out) -> {
-                        out.flag(one.canary()).flag(one.rescheduled());
-                        PlacementCodecs.HELD.put(one.held(), out);
+                    (extras, out) -> {
+                        out.flag(extras.canary()).flag(extras.rescheduled());
+                        PlacementCodecs.HELD.put(extras.held(), out);
                     },
                     in -> new PlaceExtras(in.flag(), in.flag(), PlacementCodecs.HELD.take(in)))
             .unless(PlaceExtras.NONE)
@@ -43,45 +43,46 @@ record PlanDetailCodec(
     private static final ValueCodec<List<Integer>> NUMBERS = BasicCodecs.NUMBER.rows();
 
     private static final ValueCodec<List<Mark>> MARKS = ValueCodec.<Mark>of(
-                    (one, out) -> {
-                        BasicCodecs.ALLOCATION_ID.put(one.id(), out);
-                        EnumCodec.MARK_KIND.put(one.kind(), out);
-                        out.var(one.followUp());
+                    (mark, out) -> {
+                        BasicCodecs.ALLOCATION_ID.put(mark.id(), out);
+                        EnumCodec.MARK_KIND.put(mark.kind(), out);
+                        out.var(mark.followUp());
                     },
                     in -> new Mark(BasicCodecs.ALLOCATION_ID.take(in), EnumCodec.MARK_KIND.take(in), in.number()))
             .rows();
 
     private static final ValueCodec<List<Eviction>> EVICTIONS = ValueCodec.<Eviction>of(
-                    (one, out) -> {
-                        BasicCodecs.ALLOCATION_ID.put(one.id(), out);
-                        out.var(one.place());
+                    (eviction, out) -> {
+                        BasicCodecs.ALLOCATION_ID.put(eviction.id(), out);
+                        out.var(eviction.place());
                     },
                     in -> new Eviction(BasicCodecs.ALLOCATION_ID.take(in), in.number()))
             .rows();
 
     private static final ValueCodec<List<FollowUp>> FOLLOW_UPS = ValueCodec.<FollowUp>of(
-                    (one, out) -> {
-                        EnumCodec.TRIGGER.put(one.trigger(), out);
-                        out.var(one.waitUntilMs());
+                    (followUp, out) -> {
+                        EnumCodec.TRIGGER.put(followUp.trigger(), out);
+                        out.var(followUp.waitUntilMs());
                     },
                     in -> new FollowUp(EnumCodec.TRIGGER.take(in), in.var()))
             .rows();
 
     private static final ValueCodec<List<GroupGoal>> GOALS = ValueCodec.<GroupGoal>of(
-                    (one, out) -> out.text(one.group()).var(one.desiredTotal()).var(one.desiredCanaries()),
+                    (goal, out) ->
+                            out.text(goal.group()).var(goal.desiredTotal()).var(goal.desiredCanaries()),
                     in -> new GroupGoal(in.text(), in.number(), in.number()))
             .rows();
 
     /** The details of the plans of an entry, in their order. */
     static final ValueCodec<List<PlanDetailCodec>> FORM = ValueCodec.<PlanDetailCodec>of(
-                    (one, out) -> {
-                        PLACES.put(one.places(), out);
-                        NUMBERS.put(one.followUpsOfStops(), out);
-                        NUMBERS.put(one.canaries(), out);
-                        MARKS.put(one.marks(), out);
-                        EVICTIONS.put(one.evictions(), out);
-                        FOLLOW_UPS.put(one.followUps(), out);
-                        GOALS.put(one.adjust(), out);
+                    (codec, out) -> {
+                        PLACES.put(codec.places(), out);
+                        NUMBERS.put(codec.followUpsOfStops(), out);
+                        NUMBERS.put(codec.canaries(), out);
+                        MARKS.put(codec.marks(), out);
+                        EVICTIONS.put(codec.evictions(), out);
+                        FOLLOW_UPS.put(codec.followUps(), out);
+                        GOALS.put(codec.adjust(), out);
                     },
                     in -> new PlanDetailCodec(
                             PLACES.take(in),
@@ -144,9 +145,9 @@ record PlanDetailCodec(
                 plan.deployment().adjust());
     }
 
-    private static <T> List<T> unlessAll(T usual, List<T> rows) {
+    private static <T> List<T> unlessAll(T defaultValue, List<T> rows) {
         for (T row : rows) {
-            if (!row.equals(usual)) {
+            if (!row.equals(defaultValue)) {
                 return rows;
             }
         }

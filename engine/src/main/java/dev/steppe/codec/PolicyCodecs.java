@@ -10,16 +10,16 @@ import dev.steppe.model.job.policy.Update;
 /** Codecs of the policies of a job: updates, restarts, rescheduling, migration. */
 final class PolicyCodecs {
     static final ValueCodec<Update> UPDATE = ValueCodec.<Update>of(
-                    (one, out) -> {
-                        out.var(one.maxParallel())
-                                .var(one.minHealthyTimeMs())
-                                .var(one.healthyDeadlineMs())
-                                .var(one.progressDeadlineMs())
-                                .flag(one.autoRevert())
-                                .var(one.canary())
-                                .flag(one.autoPromote());
-                        EnumCodec.HEALTH_SOURCE.put(one.health(), out);
-                        out.var(one.staggerMs());
+                    (update, out) -> {
+                        out.var(update.maxParallel())
+                                .var(update.minHealthyTimeMs())
+                                .var(update.healthyDeadlineMs())
+                                .var(update.progressDeadlineMs())
+                                .flag(update.autoRevert())
+                                .var(update.canary())
+                                .flag(update.autoPromote());
+                        EnumCodec.HEALTH_SOURCE.put(update.health(), out);
+                        out.var(update.staggerMs());
                     },
                     in -> new Update(
                             in.number(),
@@ -34,45 +34,47 @@ final class PolicyCodecs {
             .unless(Update.DEFAULT);
 
     private static final ValueCodec<Reschedule> RESCHEDULE = ValueCodec.<Reschedule>of(
-                    (one, out) -> {
-                        out.var(one.attempts()).var(one.intervalMs()).var(one.delayMs());
-                        EnumCodec.GROWTH.put(one.growth(), out);
-                        out.var(one.maxDelayMs()).flag(one.unlimited());
+                    (reschedule, out) -> {
+                        out.var(reschedule.attempts())
+                                .var(reschedule.intervalMs())
+                                .var(reschedule.delayMs());
+                        EnumCodec.GROWTH.put(reschedule.growth(), out);
+                        out.var(reschedule.maxDelayMs()).flag(reschedule.unlimited());
                     },
                     in -> new Reschedule(
                             in.number(), in.var(), in.var(), EnumCodec.GROWTH.take(in), in.var(), in.flag()))
             .unless(Reschedule.OF_SERVICE);
 
     private static final ValueCodec<Migrate> MIGRATE = ValueCodec.<Migrate>of(
-                    (one, out) -> {
-                        out.var(one.maxParallel());
-                        EnumCodec.HEALTH_SOURCE.put(one.health(), out);
-                        out.var(one.minHealthyTimeMs()).var(one.healthyDeadlineMs());
+                    (migrate, out) -> {
+                        out.var(migrate.maxParallel());
+                        EnumCodec.HEALTH_SOURCE.put(migrate.health(), out);
+                        out.var(migrate.minHealthyTimeMs()).var(migrate.healthyDeadlineMs());
                     },
                     in -> new Migrate(in.number(), EnumCodec.HEALTH_SOURCE.take(in), in.var(), in.var()))
             .unless(Migrate.DEFAULT);
 
     private static final ValueCodec<Disconnect> DISCONNECT = ValueCodec.<Disconnect>of(
-                    (one, out) -> {
-                        out.var(one.lostAfterMs())
-                                .var(one.stopOnClientAfterMs())
-                                .flag(one.replace());
-                        EnumCodec.KEEP.put(one.reconcile(), out);
+                    (disconnect, out) -> {
+                        out.var(disconnect.lostAfterMs())
+                                .var(disconnect.stopOnClientAfterMs())
+                                .flag(disconnect.replace());
+                        EnumCodec.KEEP.put(disconnect.reconcile(), out);
                     },
                     in -> new Disconnect(in.var(), in.var(), in.flag(), EnumCodec.KEEP.take(in)))
             .unless(Disconnect.DEFAULT);
 
     private static final ValueCodec<Scaling> SCALING = ValueCodec.of(
-            (one, out) -> out.var(one.min()).var(one.max()).flag(one.enabled()),
+            (scaling, out) -> out.var(scaling.min()).var(scaling.max()).flag(scaling.enabled()),
             in -> new Scaling(in.number(), in.number(), in.flag()));
 
     static final ValueCodec<GroupPolicies> GROUP = ValueCodec.<GroupPolicies>of(
-                    (one, out) -> {
-                        RESCHEDULE.put(one.reschedule(), out);
-                        MIGRATE.put(one.migrate(), out);
-                        DISCONNECT.put(one.disconnect(), out);
-                        out.var(one.maxRunDurationMs());
-                        SCALING.putOptional(one.scaling(), out);
+                    (policies, out) -> {
+                        RESCHEDULE.put(policies.reschedule(), out);
+                        MIGRATE.put(policies.migrate(), out);
+                        DISCONNECT.put(policies.disconnect(), out);
+                        out.var(policies.maxRunDurationMs());
+                        SCALING.putOptional(policies.scaling(), out);
                     },
                     in -> new GroupPolicies(
                             RESCHEDULE.take(in),

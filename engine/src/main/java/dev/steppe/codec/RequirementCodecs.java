@@ -11,28 +11,28 @@ import java.util.List;
 /** Codecs of what tasks and groups require of a node besides amounts. */
 final class RequirementCodecs {
     private static final ValueCodec<List<NetworkAsk.Port>> PORTS = ValueCodec.<NetworkAsk.Port>of(
-                    (one, out) -> out.text(one.label())
-                            .var(one.staticPort())
-                            .var(one.to())
-                            .text(one.hostNetwork())
-                            .flag(one.ignoreCollision()),
+                    (port, out) -> out.text(port.label())
+                            .var(port.staticPort())
+                            .var(port.to())
+                            .text(port.hostNetwork())
+                            .flag(port.ignoreCollision()),
                     in -> new NetworkAsk.Port(in.text(), in.number(), in.number(), in.text(), in.flag()))
             .rows();
 
     private static final ValueCodec<List<VolumeAsk>> VOLUMES = ValueCodec.<VolumeAsk>of(
-                    (one, out) -> {
-                        out.text(one.name());
-                        EnumCodec.VOLUME_ASK_KIND.put(one.kind(), out);
-                        out.text(one.source())
-                                .flag(one.readOnly())
-                                .text(one.accessMode())
-                                .text(one.attachmentMode())
-                                .flag(one.perAllocation())
-                                .flag(one.sticky());
+                    (request, out) -> {
+                        out.text(request.name());
+                        EnumCodec.VOLUME_REQUEST_KIND.put(request.kind(), out);
+                        out.text(request.source())
+                                .flag(request.readOnly())
+                                .text(request.accessMode())
+                                .text(request.attachmentMode())
+                                .flag(request.perAllocation())
+                                .flag(request.sticky());
                     },
                     in -> new VolumeAsk(
                             in.text(),
-                            EnumCodec.VOLUME_ASK_KIND.take(in),
+                            EnumCodec.VOLUME_REQUEST_KIND.take(in),
                             in.text(),
                             in.flag(),
                             in.text(),
@@ -42,21 +42,21 @@ final class RequirementCodecs {
             .rows();
 
     static final ValueCodec<GroupNeeds> GROUP = ValueCodec.<GroupNeeds>of(
-                    (one, out) -> {
-                        out.text(one.network().mode());
-                        PORTS.put(one.network().ports(), out);
-                        VOLUMES.put(one.volumes(), out);
-                        out.flag(one.stickyDisk()).flag(one.migrateDisk());
+                    (needs, out) -> {
+                        out.text(needs.network().mode());
+                        PORTS.put(needs.network().ports(), out);
+                        VOLUMES.put(needs.volumes(), out);
+                        out.flag(needs.stickyDisk()).flag(needs.migrateDisk());
                     },
                     in -> new GroupNeeds(
                             new NetworkAsk(in.text(), PORTS.take(in)), VOLUMES.take(in), in.flag(), in.flag()))
             .unless(GroupNeeds.NONE);
 
     private static final ValueCodec<List<DeviceAsk>> DEVICES = ValueCodec.<DeviceAsk>of(
-                    (one, out) -> {
-                        out.text(one.name()).var(one.count()).var(one.thousandths());
-                        ConditionCodecs.CONSTRAINTS.put(one.constraints(), out);
-                        ConditionCodecs.AFFINITIES.put(one.affinities(), out);
+                    (request, out) -> {
+                        out.text(request.name()).var(request.count()).var(request.thousandths());
+                        ConditionCodecs.CONSTRAINTS.put(request.constraints(), out);
+                        ConditionCodecs.AFFINITIES.put(request.affinities(), out);
                     },
                     in -> new DeviceAsk(
                             in.text(),
@@ -67,17 +67,17 @@ final class RequirementCodecs {
             .rows();
 
     static final ValueCodec<TaskNeeds> TASK = ValueCodec.<TaskNeeds>of(
-                    (one, out) -> {
-                        out.var(one.coreCount()).var(one.memoryMaxMb()).var(one.secretsMb());
-                        DEVICES.put(one.devices(), out);
+                    (needs, out) -> {
+                        out.var(needs.coreCount()).var(needs.memoryMaxMb()).var(needs.secretsMb());
+                        DEVICES.put(needs.devices(), out);
                     },
                     in -> new TaskNeeds(in.number(), in.number(), in.number(), DEVICES.take(in)))
             .unless(TaskNeeds.NONE);
 
     static final ValueCodec<TaskLife> LIFE = ValueCodec.<TaskLife>of(
-                    (one, out) -> {
-                        EnumCodec.PHASE.put(one.phase(), out);
-                        out.flag(one.sidecar()).flag(one.leader()).var(one.killTimeoutMs());
+                    (life, out) -> {
+                        EnumCodec.PHASE.put(life.phase(), out);
+                        out.flag(life.sidecar()).flag(life.leader()).var(life.killTimeoutMs());
                     },
                     in -> new TaskLife(EnumCodec.PHASE.take(in), in.flag(), in.flag(), in.var()))
             .unless(TaskLife.MAIN);

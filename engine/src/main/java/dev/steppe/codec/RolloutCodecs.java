@@ -16,25 +16,25 @@ public final class RolloutCodecs {
     private static final ValueCodec<List<AllocationId>> IDS = BasicCodecs.ALLOCATION_ID.rows();
 
     private static final ValueCodec<Canaries> CANARIES = ValueCodec.<Canaries>of(
-                    (one, out) -> {
-                        out.var(one.desiredCount());
-                        IDS.put(one.placed(), out);
-                        out.flag(one.promoted()).flag(one.autoPromote());
+                    (canaries, out) -> {
+                        out.var(canaries.desiredCount());
+                        IDS.put(canaries.placed(), out);
+                        out.flag(canaries.promoted()).flag(canaries.autoPromote());
                     },
                     in -> new Canaries(in.number(), IDS.take(in), in.flag(), in.flag()))
             .unless(Canaries.NONE);
 
     static final ValueCodec<List<GroupState>> GROUPS = ValueCodec.<GroupState>of(
-                    (one, out) -> {
-                        out.text(one.group())
-                                .flag(one.autoRevert())
-                                .var(one.progressDeadlineMs())
-                                .var(one.requireProgressByMs())
-                                .var(one.desiredTotal())
-                                .var(one.placedCount())
-                                .var(one.healthyCount())
-                                .var(one.unhealthyCount());
-                        CANARIES.put(one.canaries(), out);
+                    (state, out) -> {
+                        out.text(state.group())
+                                .flag(state.autoRevert())
+                                .var(state.progressDeadlineMs())
+                                .var(state.requireProgressByMs())
+                                .var(state.desiredTotal())
+                                .var(state.placedCount())
+                                .var(state.healthyCount())
+                                .var(state.unhealthyCount());
+                        CANARIES.put(state.canaries(), out);
                     },
                     in -> new GroupState(
                             in.text(),
@@ -70,16 +70,16 @@ public final class RolloutCodecs {
             in -> new StagedSpec(JobCodecs.JOB.take(in), in.var(), in.i64(), in.text(), in.var(), in.var(), in.var()));
 
     private static final ValueCodec<List<RegionPart>> PARTS = ValueCodec.<RegionPart>of(
-                    (one, out) -> out.text(one.region())
-                            .text(one.status())
-                            .text(one.description())
-                            .i64(one.version())
-                            .var(one.healthyCount())
-                            .var(one.desiredCount())
-                            .i64(one.sinceMs())
-                            .i64(one.dueMs())
-                            .text(one.waitsFor())
-                            .i64(one.ageMs()),
+                    (part, out) -> out.text(part.region())
+                            .text(part.status())
+                            .text(part.description())
+                            .i64(part.version())
+                            .var(part.healthyCount())
+                            .var(part.desiredCount())
+                            .i64(part.sinceMs())
+                            .i64(part.dueMs())
+                            .text(part.waitsFor())
+                            .i64(part.ageMs()),
                     in -> new RegionPart(
                             in.text(),
                             in.text(),
@@ -95,10 +95,10 @@ public final class RolloutCodecs {
 
     /** A rollout as operators see it. */
     public static final ValueCodec<RolloutReport> REPORT = ValueCodec.of(
-            (one, out) -> {
-                BasicCodecs.JOB_KEY.put(one.job(), out);
-                out.text(one.rolloutId()).i64(one.version());
-                PARTS.put(one.regions(), out);
+            (report, out) -> {
+                BasicCodecs.JOB_KEY.put(report.job(), out);
+                out.text(report.rolloutId()).i64(report.version());
+                PARTS.put(report.regions(), out);
             },
             in -> new RolloutReport(BasicCodecs.JOB_KEY.take(in), in.text(), in.i64(), PARTS.take(in)));
 
@@ -141,20 +141,20 @@ public final class RolloutCodecs {
                 in.index());
     }
 
-    private static void putMembership(RolloutMembership one, ValueWriter out) {
-        out.text(one.region());
-        BasicCodecs.TEXTS.put(one.regions(), out);
-        out.text(one.rolloutId());
-        int parts = (one.formerRegions().isEmpty() ? 0 : HAS_FORMER_REGIONS)
-                | (one.statusSinceMs() == 0 ? 0 : HAS_STATUS_TIME);
-        StrategyCodec.putHead(one.strategy(), parts, out);
-        out.i64(one.sourceHash()).var(one.stallAfterMs()).var(one.stallByMs());
-        StrategyCodec.putRest(one.strategy(), out);
-        if (!one.formerRegions().isEmpty()) {
-            BasicCodecs.TEXTS.put(one.formerRegions(), out);
+    private static void putMembership(RolloutMembership membership, ValueWriter out) {
+        out.text(membership.region());
+        BasicCodecs.TEXTS.put(membership.regions(), out);
+        out.text(membership.rolloutId());
+        int parts = (membership.formerRegions().isEmpty() ? 0 : HAS_FORMER_REGIONS)
+                | (membership.statusSinceMs() == 0 ? 0 : HAS_STATUS_TIME);
+        StrategyCodec.putHead(membership.strategy(), parts, out);
+        out.i64(membership.sourceHash()).var(membership.stallAfterMs()).var(membership.stallByMs());
+        StrategyCodec.putRest(membership.strategy(), out);
+        if (!membership.formerRegions().isEmpty()) {
+            BasicCodecs.TEXTS.put(membership.formerRegions(), out);
         }
-        if (one.statusSinceMs() != 0) {
-            out.var(one.statusSinceMs());
+        if (membership.statusSinceMs() != 0) {
+            out.var(membership.statusSinceMs());
         }
     }
 

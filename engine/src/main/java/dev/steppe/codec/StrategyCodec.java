@@ -4,11 +4,11 @@ import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.RolloutStrategy;
 
 /**
- * Writes the strategy of a rollout so that what the first release knew has the bytes of then: the number of the failure
- * policy also says which parts follow at the end of the record.
+ * Writes the strategy of a rollout so that the values of level 0 keep their bytes: the number of the failure policy
+ * also says which parts follow at the end of the record.
  */
 final class StrategyCodec {
-    /** A part that the record has: the values of the strategy that the first release did not know. */
+    /** A part that the record has: the values of the strategy that release e3bee49 did not know. */
     private static final int HAS_REST = 1 << 2;
     /** The first bit for a part of the record that contains the strategy. */
     static final int FIRST_PART = 1 << 3;

@@ -89,13 +89,13 @@ final class SubmissionsCodec {
                         .limit());
     }
 
-    private void put(SubmitJob one) {
-        Job job = one.job();
+    private void put(SubmitJob submission) {
+        Job job = submission.job();
         names.put(job.key().namespace(), writer);
         names.put(job.key().id(), writer);
         names.put(job.name(), writer);
-        writer.var(one.checkIndex()).var(one.submitTimeMs() - submitTimeMs);
-        submitTimeMs = one.submitTimeMs();
+        writer.var(submission.checkIndex()).var(submission.submitTimeMs() - submitTimeMs);
+        submitTimeMs = submission.submitTimeMs();
         encoder.putRest(job, jobWriter.begin(bytes, 0));
         int lengthBytes = jobWriter.offset();
         int begin = commonBegin(lengthBytes);

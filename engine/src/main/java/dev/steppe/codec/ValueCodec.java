@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads values of one type, with the same members in the same order. Every value takes at least one byte.
+ * Writes and reads values of one type, with the same fields in the same order. Every value takes at least one byte.
  * Stateless, any thread.
  */
 public interface ValueCodec<T> {
@@ -89,9 +89,9 @@ public interface ValueCodec<T> {
                 });
     }
 
-    /** A codec for values that nearly always equal {@code usual}, which then takes one byte. */
-    default ValueCodec<T> unless(T usual) {
-        return new UsualValueCodec<>(this, usual);
+    /** A codec for values that nearly always equal {@code defaultValue}, which then takes one byte. */
+    default ValueCodec<T> unless(T defaultValue) {
+        return new DefaultValueCodec<>(this, defaultValue);
     }
 
     /** Writes a value that may be absent. */

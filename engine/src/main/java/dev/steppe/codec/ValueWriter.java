@@ -4,7 +4,7 @@ import dev.steppe.model.job.JobKey;
 
 /**
  * Receives values one after the other: as bytes ({@link WireWriter}), or to hash them. The default methods receive
- * members that not every writer of rows writes in the same way; {@link WireReader} has their counterparts.
+ * fields that not every writer of rows writes in the same way; {@link WireReader} has their counterparts.
  */
 public interface ValueWriter {
     /** A number; small ones take few bytes. */
@@ -40,13 +40,13 @@ public interface ValueWriter {
         return var(value);
     }
 
-    /** A constant that is a member of the row itself. The state hash and messages between regions use its name. */
+    /** A constant that is a field of the row itself. The state hash and messages between regions use its name. */
     default <E extends Enum<E>> ValueWriter constant(EnumCodec<E> codec, E constant) {
         codec.put(constant, this);
         return this;
     }
 
-    /** Whether the values are only hashed. The state hash takes some members of a row in another order than bytes. */
+    /** Whether the values are only hashed. The state hash takes some fields of a row in another order than bytes. */
     default boolean isHash() {
         return false;
     }

@@ -181,15 +181,18 @@ final class WireCursor {
         return job == latestJob ? codec.specHash(latestBytes, 0, latestLengthBytes) : codec.specHash(job);
     }
 
-    /** Reads a value that is stored as no bytes if it equals {@code usual}; refuses {@code usual} written out. */
-    <T> T value(MessageFlyweight message, ValueCodec<T> valueCodec, T usual) throws MalformedBytes {
+    /**
+     * Reads a value that is stored as no bytes if it equals {@code defaultValue}; refuses {@code defaultValue} written
+     * out.
+     */
+    <T> T value(MessageFlyweight message, ValueCodec<T> valueCodec, T defaultValue) throws MalformedBytes {
         int at = message.limit();
         if (lengthAt(at, endOffset) == 0) {
             message.limit(at + TEXT_LENGTH_BYTES);
-            return usual;
+            return defaultValue;
         }
         T value = value(message, valueCodec);
-        if (value.equals(usual)) {
+        if (value.equals(defaultValue)) {
             throw new MalformedBytes("what is usual is written out before byte " + message.limit());
         }
         return value;

@@ -82,12 +82,12 @@ final class WordTable {
     }
 
     /** The length of the common beginning, which does not end within a surrogate pair. */
-    private static int commonChars(String one, String other) {
+    private static int commonChars(String left, String right) {
         int count = 0;
-        int end = Math.min(one.length(), other.length());
-        while (count < end && one.charAt(count) == other.charAt(count)) {
+        int end = Math.min(left.length(), right.length());
+        while (count < end && left.charAt(count) == right.charAt(count)) {
             count++;
         }
-        return count > 0 && Character.isHighSurrogate(one.charAt(count - 1)) ? count - 1 : count;
+        return count > 0 && Character.isHighSurrogate(left.charAt(count - 1)) ? count - 1 : count;
     }
 }

@@ -95,8 +95,8 @@ public sealed interface CommandOutcome {
         }
 
         /** A refusal of which only the category and the message are known. */
-        public Refused(long index, Code code, String sentence) {
-            this(index, code, Refusal.ofMessage(sentence));
+        public Refused(long index, Code code, String message) {
+            this(index, code, Refusal.ofMessage(message));
         }
 
         /** The message of the refusal. */
@@ -137,9 +137,9 @@ public sealed interface CommandOutcome {
 
         /** Why a command changed nothing. */
         public enum Code {
-            /** The job breaks a rule; the sentence names the field. */
+            /** The job breaks a rule; the message names the field. */
             INVALID_JOB,
-            /** A node breaks a rule; the sentence names the field. */
+            /** A node breaks a rule; the message names the field. */
             INVALID_NODE,
             /** The check index does not match the current one. */
             INDEX_CONFLICT,

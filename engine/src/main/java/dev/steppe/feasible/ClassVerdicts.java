@@ -8,9 +8,9 @@ import java.util.function.IntFunction;
 
 /**
  * The node classes recorded with a blocked evaluation: for each computed class, whether its nodes are feasible for the
- * unplaced groups ({@code engine/docs/jobs/queue.md#blocked-evaluations}). A class is eligible if it is feasible for some
- * group, and ineligible if the job's own constraints exclude it. Constraints on properties that differ within a class
- * do not decide about classes.
+ * unplaced groups ({@code engine/docs/jobs/queue.md#blocked-evaluations}). A class is eligible if it is feasible for
+ * some group, and ineligible if the job's own constraints exclude it. Constraints on properties that differ within a
+ * class do not decide about classes.
  */
 public final class ClassVerdicts {
     private final SortedMap<String, Boolean> ofJob = new TreeMap<>();
@@ -34,8 +34,8 @@ public final class ClassVerdicts {
     }
 
     private static void add(BitSet seen, BitSet met, IntFunction<String> className, SortedMap<String, Boolean> into) {
-        for (int one = seen.nextSetBit(0); one >= 0; one = seen.nextSetBit(one + 1)) {
-            into.merge(className.apply(one), met.get(one), Boolean::logicalOr);
+        for (int index = seen.nextSetBit(0); index >= 0; index = seen.nextSetBit(index + 1)) {
+            into.merge(className.apply(index), met.get(index), Boolean::logicalOr);
         }
     }
 

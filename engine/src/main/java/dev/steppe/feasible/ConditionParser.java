@@ -7,7 +7,7 @@ import java.util.function.Predicate;
  * Versions of the syntax of conditions. Apply depends on it, so the level of the state determines which one is used.
  */
 public enum ConditionParser {
-    /** The syntax of the first release. */
+    /** The syntax of level 0. */
     FIRST,
     /**
      * With {@link ApplyRule#READS_VERSIONS_OF_MACHINES} and {@link ApplyRule#EXACT_DEVICES}, which have the same level.

@@ -16,7 +16,10 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Feasibility of CSI volumes ({@code engine/docs/reference/feasibility.md#csi-volumes}). Each failure has its own reason. */
+/**
+ * Feasibility of CSI volumes ({@code engine/docs/reference/feasibility.md#csi-volumes}). Each failure has its own
+ * reason.
+ */
 final class CsiVolumes {
     private static final String MULTI_WRITER = "multi-node-multi-writer";
 
@@ -39,7 +42,7 @@ final class CsiVolumes {
 
     /** Why the volume cannot be used on the node, or null. */
     @Nullable
-    String refusal(NodeRow node, VolumeAsk ask, String source) {
+    String refusal(NodeRow node, VolumeAsk request, String source) {
         Volume volume = context.find(Volume.Kind.CSI, job.namespace(), source);
         if (volume == null) {
             return "CSI volume " + source + " not found";
@@ -58,7 +61,7 @@ final class CsiVolumes {
         if (!isReachable(volume, plugin)) {
             return about + " cannot be reached from the node's topology";
         }
-        return ask.readOnly() ? ofReader(volume, about) : ofWriter(volume, ask, about);
+        return request.readOnly() ? ofReader(volume, about) : ofWriter(volume, request, about);
     }
 
     private static boolean isReachable(Volume volume, Plugin plugin) {
@@ -74,11 +77,11 @@ final class CsiVolumes {
         return volume.ready() && volume.readable() ? null : about + " takes no more readers";
     }
 
-    private @Nullable String ofWriter(Volume volume, VolumeAsk ask, String about) {
+    private @Nullable String ofWriter(Volume volume, VolumeAsk request, String about) {
         if (!volume.ready() || !volume.writable()) {
             return about + " takes no more writers";
         }
-        if (isShared(volume, ask)) {
+        if (isShared(volume, request)) {
             return null;
         }
         for (Volume.Claim claim : volume.claims()) {
@@ -96,9 +99,9 @@ final class CsiVolumes {
      * Whether several allocations may write it: the requested access mode decides, or without one the modes of the
      * volume.
      */
-    static boolean isShared(Volume volume, VolumeAsk ask) {
-        if (!ask.accessMode().isEmpty()) {
-            return ask.accessMode().equals(MULTI_WRITER);
+    static boolean isShared(Volume volume, VolumeAsk request) {
+        if (!request.accessMode().isEmpty()) {
+            return request.accessMode().equals(MULTI_WRITER);
         }
         return !volume.modes().isEmpty()
                 && volume.modes().stream().allMatch(mode -> mode.access().equals(MULTI_WRITER));
@@ -112,11 +115,14 @@ final class CsiVolumes {
                 addIfOf(plugin, use.volume(), there);
             }
         }
-        for (Allocation one : context.proposal().liveOn(node.ordinal())) {
-            List<VolumeAsk> asks = context.asksOf(one);
-            for (VolumeAsk ask : asks == null ? List.<VolumeAsk>of() : asks) {
-                String source = ask.sourceOf(one.slot().ordinal());
-                addIfOf(plugin, context.find(Volume.Kind.CSI, one.slot().job().namespace(), source), there);
+        for (Allocation allocation : context.proposal().liveOn(node.ordinal())) {
+            List<VolumeAsk> requests = context.requestsOf(allocation);
+            for (VolumeAsk request : requests == null ? List.<VolumeAsk>of() : requests) {
+                String source = request.sourceOf(allocation.slot().ordinal());
+                addIfOf(
+                        plugin,
+                        context.find(Volume.Kind.CSI, allocation.slot().job().namespace(), source),
+                        there);
             }
         }
         return there.size();

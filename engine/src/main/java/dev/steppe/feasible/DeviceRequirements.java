@@ -13,11 +13,11 @@ import java.util.Set;
 
 /** The device requests of all tasks of a group ({@code engine/docs/reference/feasibility.md#devices}). Immutable. */
 final class DeviceRequirements {
-    private final List<DeviceMatch> asks;
+    private final List<DeviceMatch> devices;
     private final boolean isExact;
 
-    private DeviceRequirements(List<DeviceMatch> asks, boolean isExact) {
-        this.asks = asks;
+    private DeviceRequirements(List<DeviceMatch> requests, boolean isExact) {
+        this.devices = requests;
         this.isExact = isExact;
     }
 
@@ -51,22 +51,22 @@ final class DeviceRequirements {
 
     /** The requests of {@code group}, in the order of its tasks. */
     static DeviceRequirements of(TaskGroup group, ConditionParser conditionParser) {
-        List<DeviceMatch> asks = new ArrayList<>();
+        List<DeviceMatch> requests = new ArrayList<>();
         for (Task task : group.tasks()) {
-            for (DeviceAsk ask : task.needs().devices()) {
-                asks.add(DeviceMatch.of(ask, conditionParser));
+            for (DeviceAsk request : task.needs().devices()) {
+                requests.add(DeviceMatch.of(request, conditionParser));
             }
         }
-        return new DeviceRequirements(asks, conditionParser != ConditionParser.FIRST);
+        return new DeviceRequirements(requests, conditionParser != ConditionParser.FIRST);
     }
 
     boolean isEmpty() {
-        return asks.isEmpty();
+        return devices.isEmpty();
     }
 
     /** Whether the result may differ between nodes with the same numbers of devices of the same models. */
     boolean isAboutInstances() {
-        return asks.stream().anyMatch(DeviceMatch::isAboutInstances);
+        return devices.stream().anyMatch(DeviceMatch::isAboutInstances);
     }
 
     /** Whether the node has devices for all requests when none is in use. */
@@ -79,11 +79,11 @@ final class DeviceRequirements {
         int[][] free = new int[groups.size()][];
         for (int i = 0; i < free.length; i++) {
             free[i] = groups.get(i).instances().stream()
-                    .mapToInt(one -> one.healthy() ? DeviceAssigner.WHOLE : 0)
+                    .mapToInt(instance -> instance.healthy() ? DeviceAssigner.WHOLE : 0)
                     .toArray();
         }
         List<Request> requests =
-                asks.stream().map(ask -> new Request(ask, groups)).toList();
+                devices.stream().map(request -> new Request(request, groups)).toList();
         return requests.isEmpty() || new DeviceAssigner().match(free, requests, true);
     }
 
@@ -93,8 +93,8 @@ final class DeviceRequirements {
      */
     private boolean areMetInOrderBy(Node node) {
         Set<String> taken = new HashSet<>(); // look-up only, never iterated
-        for (DeviceMatch ask : asks) {
-            if (!isMet(ask, node, taken)) {
+        for (DeviceMatch request : devices) {
+            if (!isMet(request, node, taken)) {
                 return false;
             }
         }

@@ -4,7 +4,10 @@ import dev.steppe.model.condition.Constraint.Operator;
 import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
-/** A typed device attribute or the value that it is compared with ({@code engine/docs/reference/feasibility.md#devices}). */
+/**
+ * A typed device attribute or the value that it is compared with
+ * ({@code engine/docs/reference/feasibility.md#devices}).
+ */
 sealed interface DeviceValue {
     /** An amount in the smallest unit of its quantity. */
     record Amount(BigDecimal number, DeviceUnit.Quantity measures) implements DeviceValue {}
@@ -48,9 +51,9 @@ sealed interface DeviceValue {
      * equal or not, and have no order.
      */
     static boolean holds(Operator operator, DeviceValue left, DeviceValue right) {
-        if (left instanceof Amount one && right instanceof Amount other) {
-            return one.measures() == other.measures()
-                    && holds(operator, one.number().compareTo(other.number()));
+        if (left instanceof Amount first && right instanceof Amount second) {
+            return first.measures() == second.measures()
+                    && holds(operator, first.number().compareTo(second.number()));
         }
         return left.getClass() == right.getClass()
                 && switch (operator) {

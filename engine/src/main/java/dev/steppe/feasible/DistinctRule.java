@@ -68,7 +68,7 @@ interface DistinctRule {
             if (text.isEmpty()) {
                 return 1;
             }
-            boolean isNumber = text.length() <= MOST_DIGITS && text.chars().allMatch(one -> one >= '0' && one <= '9');
+            boolean isNumber = text.length() <= MOST_DIGITS && text.chars().allMatch(c -> c >= '0' && c <= '9');
             return isNumber ? Integer.parseInt(text) : -1;
         }
 

@@ -77,10 +77,10 @@ final class DistinctRules {
      * Records that one more (1) or one fewer (-1) allocation would be live, for callers that track the changes of a
      * single state themselves. Do not call {@link #use} again after this.
      */
-    void change(Allocation one, int by) {
+    void change(Allocation allocation, int by) {
         ProposedRows now = proposal;
         if (isCounted && now != null) {
-            count(now, one, by);
+            count(now, allocation, by);
         }
     }
 
@@ -136,19 +136,19 @@ final class DistinctRules {
             countedTo--;
             liveTo--;
         }
-        counted.subList(from, countedTo).forEach(one -> count(now, one, -1));
-        live.subList(from, liveTo).forEach(one -> count(now, one, 1));
+        counted.subList(from, countedTo).forEach(allocation -> count(now, allocation, -1));
+        live.subList(from, liveTo).forEach(allocation -> count(now, allocation, 1));
         counted = live;
         isCounted = true;
     }
 
-    private void count(ProposedRows now, Allocation one, int by) {
-        NodeRow node = now.view().node(one.nodeId());
+    private void count(ProposedRows now, Allocation allocation, int by) {
+        NodeRow node = now.view().node(allocation.nodeId());
         if (node == null) {
             return;
         }
         ofJob.forEach(rule -> rule.count(node, by));
-        if (one.slot().group().equals(group)) {
+        if (allocation.slot().group().equals(group)) {
             ofGroup.forEach(rule -> rule.count(node, by));
         }
     }

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * that planner.
  */
 public final class FeasibilityMemo {
-    private final Map<Requirements, FamilyAnswerCache> byRequirements = new HashMap<>(); // look-up only, never iterated
-    private final TemplateCache<FamilyAnswerCache> byTemplate = new TemplateCache<>();
+    private final Map<Requirements, FamilyVerdictCache> byRequirements =
+            new HashMap<>(); // look-up only, never iterated
+    private final TemplateCache<FamilyVerdictCache> byTemplate = new TemplateCache<>();
     private final NodeFamilies families = new NodeFamilies();
     private final int setsMax;
     private final Function<VerifyView, Collection<Volume>> volumes;
@@ -65,7 +66,7 @@ public final class FeasibilityMemo {
             placementConstraints.use(new ProposedState(view), 0);
         }
         return new GroupFeasibility(
-                view, families, answersOf(job, group, ConditionParser.in(view::follows)), placementConstraints);
+                view, families, verdictsOf(job, group, ConditionParser.in(view::follows)), placementConstraints);
     }
 
     /** What decides which nodes can run {@code group} of {@code job}. */
@@ -73,12 +74,12 @@ public final class FeasibilityMemo {
         return new Requirements(GroupRequirements.of(job, group), checks.isEmpty() ? List.of() : List.of(job, group));
     }
 
-    private FamilyAnswerCache answersOf(Job job, TaskGroup group, ConditionParser parser) {
+    private FamilyVerdictCache verdictsOf(Job job, TaskGroup group, ConditionParser parser) {
         if (!parser.equals(conditionParser)) {
             clear();
             conditionParser = parser;
         }
-        FamilyAnswerCache known = byTemplate.get(job, group);
+        FamilyVerdictCache known = byTemplate.get(job, group);
         if (known != null) {
             return known;
         }
@@ -88,7 +89,7 @@ public final class FeasibilityMemo {
             if (byRequirements.size() >= setsMax) {
                 clear();
             }
-            known = new FamilyAnswerCache(GroupConditions.of(job, group, parser, checks));
+            known = new FamilyVerdictCache(GroupConditions.of(job, group, parser, checks));
             byRequirements.put(requirements, known);
         }
         if (checks.isEmpty()) {

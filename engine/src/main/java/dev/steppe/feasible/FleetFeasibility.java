@@ -49,7 +49,7 @@ public final class FleetFeasibility {
             int unmet = unmets[i];
             candidates[i] = row.ordinal();
             nodeClasses[i] = row.node().nodeClass();
-            reasons[i] = unmet == FamilyAnswerCache.MET ? null : group.reason(unmet, row);
+            reasons[i] = unmet == FamilyVerdictCache.MET ? null : group.reason(unmet, row);
             availableIn.merge(row.node().datacenter(), 1, Integer::sum);
             count(GroupFeasibility.classOf(view, row.ordinal()), unmet, group.conditions());
         }
@@ -65,7 +65,7 @@ public final class FleetFeasibility {
         }
         if (isJobMet && !conditions.groupEscapes()) {
             seenByGroup.set(nodeClass);
-            metForGroup.set(nodeClass, unmet == FamilyAnswerCache.MET || metForGroup.get(nodeClass));
+            metForGroup.set(nodeClass, unmet == FamilyVerdictCache.MET || metForGroup.get(nodeClass));
         }
     }
 

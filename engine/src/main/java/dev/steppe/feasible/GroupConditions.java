@@ -14,9 +14,9 @@ import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requirements of a group on the node itself, in the order of {@code engine/docs/reference/feasibility.md#feasibility}:
- * everything except volumes, distinct constraints and free capacity. The result depends only on job and node.
- * Immutable.
+ * The requirements of a group on the node itself, in the order of
+ * {@code engine/docs/reference/feasibility.md#feasibility}: everything except volumes, distinct constraints and free
+ * capacity. The result depends only on job and node. Immutable.
  */
 public final class GroupConditions {
     private static final int POOL = 1;
@@ -131,8 +131,8 @@ public final class GroupConditions {
     }
 
     static boolean needsPlugins(TaskGroup group) {
-        for (VolumeAsk ask : group.needs().volumes()) {
-            if (ask.kind() == VolumeAsk.Kind.CSI) {
+        for (VolumeAsk request : group.needs().volumes()) {
+            if (request.kind() == VolumeAsk.Kind.CSI) {
                 return true;
             }
         }
@@ -140,8 +140,8 @@ public final class GroupConditions {
     }
 
     private static boolean isUnique(Task task) {
-        for (DeviceAsk ask : task.needs().devices()) {
-            if (hasUnique(ask.constraints())) {
+        for (DeviceAsk request : task.needs().devices()) {
+            if (hasUnique(request.constraints())) {
                 return true;
             }
         }

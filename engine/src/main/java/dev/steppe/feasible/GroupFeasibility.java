@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which nodes of one view can run one group of a job, regardless of free capacity
- * ({@code engine/docs/reference/feasibility.md#feasibility}). Created by a {@link FeasibilityMemo}, and owned by the same
- * planner.
+ * ({@code engine/docs/reference/feasibility.md#feasibility}). Created by a {@link FeasibilityMemo}, and owned by the
+ * same planner.
  *
  * <p>Volumes and distinct constraints depend on what the plan has placed so far: call {@link #use} before each
  * allocation. Before the first call the results are those for ordinal 0 on the unchanged view.
@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 public final class GroupFeasibility {
     private final StateView view;
     private final NodeFamilies families;
-    private final FamilyAnswerCache cache;
+    private final FamilyVerdictCache cache;
     private final PlacementConstraints placementConstraints;
     private final int fleet;
 
     GroupFeasibility(
             StateView view,
             NodeFamilies families,
-            FamilyAnswerCache answers,
+            FamilyVerdictCache verdicts,
             PlacementConstraints placementConstraints) {
         this.view = view;
         this.families = families;
-        this.cache = answers;
+        this.cache = verdicts;
         this.placementConstraints = placementConstraints;
         fleet = families.fleetIn(view);
     }
@@ -54,21 +54,23 @@ public final class GroupFeasibility {
             return false;
         }
         int known = cache.known(families.known(nodeOrdinal, fleet));
-        if (known != FamilyAnswerCache.UNKNOWN && (known != FamilyAnswerCache.MET || placementConstraints.isEmpty())) {
-            return known == FamilyAnswerCache.MET;
+        if (known != FamilyVerdictCache.UNKNOWN
+                && (known != FamilyVerdictCache.MET || placementConstraints.isEmpty())) {
+            return known == FamilyVerdictCache.MET;
         }
         NodeRow row = view.nodeAt(nodeOrdinal);
         Node node = row.node();
         int shared = cache.shared(families.of(nodeOrdinal, nodeClass, node, fleet), nodeClass, node);
-        return shared == FamilyAnswerCache.MET
-                && cache.all(shared, node) == FamilyAnswerCache.MET
+        return shared == FamilyVerdictCache.MET
+                && cache.all(shared, node) == FamilyVerdictCache.MET
                 && placementConstraints.admit(row);
     }
 
     /** Whether the node can run the group if volumes and distinct constraints allow it. */
     public boolean meetsRequirements(int nodeOrdinal) {
         int known = cache.known(families.known(nodeOrdinal, fleet));
-        return (known == FamilyAnswerCache.UNKNOWN ? unmet(view.nodeAt(nodeOrdinal)) : known) == FamilyAnswerCache.MET;
+        return (known == FamilyVerdictCache.UNKNOWN ? unmet(view.nodeAt(nodeOrdinal)) : known)
+                == FamilyVerdictCache.MET;
     }
 
     /** The first class from {@code nodeClass} on that is not known to be infeasible. */
@@ -77,13 +79,13 @@ public final class GroupFeasibility {
     }
 
     /**
-     * The first reason why the node is infeasible, in the order of {@code engine/docs/reference/feasibility.md#feasibility}; null
-     * if it is feasible.
+     * The first reason why the node is infeasible, in the order of
+     * {@code engine/docs/reference/feasibility.md#feasibility}; null if it is feasible.
      */
     public @Nullable String reason(int nodeOrdinal) {
         NodeRow row = view.nodeAt(nodeOrdinal);
         int unmet = unmet(row);
-        if (unmet != FamilyAnswerCache.MET) {
+        if (unmet != FamilyVerdictCache.MET) {
             return cache.conditions().requirements().get(unmet).reason(row.node());
         }
         return placementConstraints.refusal(row);
@@ -100,7 +102,7 @@ public final class GroupFeasibility {
         return reasons;
     }
 
-    /** The reason for {@code unmet}, a result of {@link #unmet} other than {@link FamilyAnswerCache#MET}. */
+    /** The reason for {@code unmet}, a result of {@link #unmet} other than {@link FamilyVerdictCache#MET}. */
     String reason(int unmet, NodeRow row) {
         return cache.conditions().requirements().get(unmet).reason(row.node());
     }
@@ -162,7 +164,7 @@ public final class GroupFeasibility {
         return cache.conditions();
     }
 
-    /** Position of the first requirement that the node itself does not meet, or {@link FamilyAnswerCache#MET}. */
+    /** Position of the first requirement that the node itself does not meet, or {@link FamilyVerdictCache#MET}. */
     int unmet(NodeRow row) {
         return cache.all(shared(row), row.node());
     }

@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Feasibility of host volumes, static and registered ones ({@code engine/docs/reference/feasibility.md#host-volumes}). */
+/**
+ * Feasibility of host volumes, static and registered ones ({@code engine/docs/reference/feasibility.md#host-volumes}).
+ */
 final class HostVolumes {
     static final String REASON = "missing compatible host volumes";
 
@@ -37,46 +39,46 @@ final class HostVolumes {
      * @param source name of the requested volume, see {@link VolumeAsk#sourceOf}
      * @param reserved result of {@link #reserved}
      */
-    boolean areOn(NodeRow node, VolumeAsk ask, String source, Set<String> reserved) {
+    boolean areOn(NodeRow node, VolumeAsk request, String source, Set<String> reserved) {
         HostVolume published = node.node().equipment().volumes().get(source);
         if (published == null) {
             return false;
         }
         if (published.volumeId().isEmpty()) {
-            return !ask.sticky() && (ask.readOnly() || !published.readOnly());
+            return !request.sticky() && (request.readOnly() || !published.readOnly());
         }
         Volume volume = context.find(Volume.Kind.HOST, job.namespace(), published.volumeId());
         return volume != null
                 && volume.ready()
-                && isCapable(volume, ask)
-                && (!isSingleWriter(ask) || ask.readOnly() || !hasWriter(node, source))
+                && isCapable(volume, request)
+                && (!isSingleWriter(request) || request.readOnly() || !hasWriter(node, source))
                 && (reserved.isEmpty() || reserved.contains(volume.id()));
     }
 
-    private static boolean isCapable(Volume volume, VolumeAsk ask) {
-        String access = accessOf(ask);
+    private static boolean isCapable(Volume volume, VolumeAsk request) {
+        String access = accessOf(request);
         boolean fits = switch (access) {
-            case READER, "single-node-reader" -> ask.readOnly();
-            case WRITER -> !ask.readOnly();
+            case READER, "single-node-reader" -> request.readOnly();
+            case WRITER -> !request.readOnly();
             default -> true;
         };
-        String attachment = ask.attachmentMode().isEmpty() ? FILE_SYSTEM : ask.attachmentMode();
+        String attachment = request.attachmentMode().isEmpty() ? FILE_SYSTEM : request.attachmentMode();
         return fits
                 && volume.modes().stream()
                         .anyMatch(mode -> isSame(mode.access(), access)
                                 && (mode.attachment().isEmpty() ? FILE_SYSTEM : mode.attachment()).equals(attachment));
     }
 
-    private static String accessOf(VolumeAsk ask) {
-        if (!ask.accessMode().isEmpty()) {
-            return ask.accessMode();
+    private static String accessOf(VolumeAsk request) {
+        if (!request.accessMode().isEmpty()) {
+            return request.accessMode();
         }
-        return ask.readOnly() ? READER : WRITER;
+        return request.readOnly() ? READER : WRITER;
     }
 
     /** The reader mode exists with and without the suffix {@code -only}. */
-    private static boolean isSame(String one, String other) {
-        return one.equals(other) || (one.startsWith("single-node-reader") && other.startsWith("single-node-reader"));
+    private static boolean isSame(String left, String right) {
+        return left.equals(right) || (left.startsWith("single-node-reader") && right.startsWith("single-node-reader"));
     }
 
     /**
@@ -87,7 +89,7 @@ final class HostVolumes {
         List<Allocation> present = new ArrayList<>(context.proposal().liveOn(node.ordinal()));
         present.addAll(context.proposal().shuttingDownOn(node.ordinal()));
         for (Allocation there : present) {
-            if (mayWrite(there, source, context.asksOf(there))) {
+            if (mayWrite(there, source, context.requestsOf(there))) {
                 return true;
             }
         }
@@ -95,19 +97,19 @@ final class HostVolumes {
     }
 
     /** Whether nobody else may write the volume that the request gets. */
-    static boolean isSingleWriter(VolumeAsk ask) {
-        return accessOf(ask).equals(SINGLE_WRITER);
+    static boolean isSingleWriter(VolumeAsk request) {
+        return accessOf(request).equals(SINGLE_WRITER);
     }
 
-    /** Whether an allocation may write the volume; {@code asks} are the requests of its group, null if unknown. */
-    static boolean mayWrite(Allocation by, String source, @Nullable List<VolumeAsk> asks) {
-        return asks == null || asks.stream().anyMatch(ask -> isWriting(ask, by, source));
+    /** Whether an allocation may write the volume; {@code requests} are the requests of its group, null if unknown. */
+    static boolean mayWrite(Allocation by, String source, @Nullable List<VolumeAsk> requests) {
+        return requests == null || requests.stream().anyMatch(request -> isWriting(request, by, source));
     }
 
-    private static boolean isWriting(VolumeAsk ask, Allocation by, String source) {
-        return ask.kind() == VolumeAsk.Kind.HOST
-                && !ask.readOnly()
-                && ask.sourceOf(by.slot().ordinal()).equals(source);
+    private static boolean isWriting(VolumeAsk request, Allocation by, String source) {
+        return request.kind() == VolumeAsk.Kind.HOST
+                && !request.readOnly()
+                && request.sourceOf(by.slot().ordinal()).equals(source);
     }
 
     /**

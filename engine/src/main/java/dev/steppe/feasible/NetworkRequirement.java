@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Requires networks with the group's mode and with the aliases that its ports name
  * ({@code engine/docs/reference/feasibility.md#networks}).
  */
-record NetworkRequirement(NetworkAsk ask) implements NodeRequirement {
+record NetworkRequirement(NetworkAsk request) implements NodeRequirement {
     private static final String HOST = "host";
     private static final String BRIDGE = "bridge";
 
@@ -20,7 +20,7 @@ record NetworkRequirement(NetworkAsk ask) implements NodeRequirement {
 
     @Override
     public boolean isMetBy(Node node) {
-        return ask.mode().equals("none") || (hasMode(node) && unavailablePort(node) == null);
+        return request.mode().equals("none") || (hasMode(node) && unavailablePort(node) == null);
     }
 
     @Override
@@ -33,12 +33,12 @@ record NetworkRequirement(NetworkAsk ask) implements NodeRequirement {
 
     @Override
     public boolean isUnique() {
-        return ask.ports().stream()
+        return request.ports().stream()
                 .anyMatch(port -> NodeTarget.of(port.hostNetwork()).isUnique());
     }
 
     private boolean hasMode(Node node) {
-        String mode = ask.mode().isEmpty() ? HOST : ask.mode();
+        String mode = request.mode().isEmpty() ? HOST : request.mode();
         for (NodeNetwork network : node.equipment().networks()) {
             if (mode.equals(network.mode().isEmpty() ? HOST : network.mode())) {
                 return true;
@@ -49,7 +49,7 @@ record NetworkRequirement(NetworkAsk ask) implements NodeRequirement {
 
     /** The first port whose host network the node lacks, or null. */
     private NetworkAsk.@Nullable Port unavailablePort(Node node) {
-        for (NetworkAsk.Port port : ask.ports()) {
+        for (NetworkAsk.Port port : request.ports()) {
             if (!port.hostNetwork().isEmpty()
                     && !hasAlias(node, NodeTarget.of(port.hostNetwork()).valueOn(node))) {
                 return port;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requirements of a group that depend on other allocations: volumes, {@code distinct_hosts} and
- * {@code distinct_property} ({@code engine/docs/reference/feasibility.md}). Owned by the planner that makes a plan, or by its
- * verification.
+ * {@code distinct_property} ({@code engine/docs/reference/feasibility.md}). Owned by the planner that makes a plan, or
+ * by its verification.
  */
 public final class PlacementConstraints {
     private final VolumeRequirements volumes;
@@ -37,8 +37,8 @@ public final class PlacementConstraints {
 
     /** Whether the group has any such requirement. Reads only the job specification. */
     public static boolean matter(Job job, TaskGroup group) {
-        List<VolumeAsk> asks = group.needs().volumes();
-        return !asks.isEmpty() || isAboutSiblings(job, group);
+        List<VolumeAsk> requests = group.needs().volumes();
+        return !requests.isEmpty() || isAboutSiblings(job, group);
     }
 
     /** Whether the group has {@code distinct_hosts} or {@code distinct_property}. */
@@ -71,8 +71,8 @@ public final class PlacementConstraints {
     }
 
     /** Records that one more (1) or one fewer (-1) allocation would be live. */
-    public void change(Allocation one, int by) {
-        distinctRules.change(one, by);
+    public void change(Allocation allocation, int by) {
+        distinctRules.change(allocation, by);
     }
 
     /** Whether the group has no such requirement. */

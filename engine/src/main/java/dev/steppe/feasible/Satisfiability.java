@@ -58,7 +58,7 @@ final class Satisfiability implements ImpossibleConditions {
             return null;
         }
         if (isNeeded && isUnknown(condition.left(), subject)) {
-            return new Breach(LEFT, names(subject).breach(condition.left()));
+            return new Breach(LEFT, names(subject).violation(condition.left()));
         }
         if (operator == Operator.IS_SET || operator == Operator.DISTINCT_PROPERTY) {
             return null;
@@ -69,16 +69,16 @@ final class Satisfiability implements ImpossibleConditions {
                     : null;
         }
         if (isNeeded && isUnknown(condition.right(), subject)) {
-            return new Breach(RIGHT, names(subject).breach(condition.right()));
+            return new Breach(RIGHT, names(subject).violation(condition.right()));
         }
-        String breach = isLiteral(condition.right()) ? ofRight(operator, condition.right(), subject) : "";
-        return breach.isEmpty() ? ofSides(condition, subject) : new Breach(RIGHT, breach);
+        String violation = isLiteral(condition.right()) ? ofRight(operator, condition.right(), subject) : "";
+        return violation.isEmpty() ? ofSides(condition, subject) : new Breach(RIGHT, violation);
     }
 
     @Override
     public String ofTarget(String target) {
         return NodeTarget.of(target).isLiteral() || NodeTarget.of(target).isUnknown()
-                ? NodeTarget.NAMES.breach(target)
+                ? NodeTarget.NAMES.violation(target)
                 : "";
     }
 
@@ -91,7 +91,7 @@ final class Satisfiability implements ImpossibleConditions {
     /** What is wrong with a right side that is a literal. */
     private static String ofRight(Operator operator, String right, Subject subject) {
         return switch (operator) {
-            case VERSION, SEMVER -> VersionBoundsCheck.breach(operator, right);
+            case VERSION, SEMVER -> VersionBoundsCheck.violation(operator, right);
             case SET_CONTAINS, SET_CONTAINS_ANY ->
                 CommaSeparatedList.of(right).equals(Set.of(""))
                         ? "is empty; name what the set has to contain, with commas between the items"

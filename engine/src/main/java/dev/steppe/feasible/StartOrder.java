@@ -32,21 +32,22 @@ public final class StartOrder {
             return List.of();
         }
         TreeSet<AllocationId> before = new TreeSet<>();
-        for (Allocation one : shuttingDown) {
-            if (row.held().excludes(one.held())) {
-                before.add(one.id());
+        for (Allocation allocation : shuttingDown) {
+            if (row.held().excludes(allocation.held())) {
+                before.add(allocation.id());
             }
         }
-        List<VolumeAsk> asks = VolumeContext.asksOf(row, view);
-        for (VolumeAsk ask : asks == null ? List.<VolumeAsk>of() : asks) {
-            if (!ask.readOnly()) {
-                String source = ask.sourceOf(row.slot().ordinal());
-                if (ask.kind() == VolumeAsk.Kind.CSI) {
-                    addWriters(row, ask, source, view, before);
-                } else if (HostVolumes.isSingleWriter(ask)) {
+        List<VolumeAsk> requests = VolumeContext.requestsOf(row, view);
+        for (VolumeAsk request : requests == null ? List.<VolumeAsk>of() : requests) {
+            if (!request.readOnly()) {
+                String source = request.sourceOf(row.slot().ordinal());
+                if (request.kind() == VolumeAsk.Kind.CSI) {
+                    addWriters(row, request, source, view, before);
+                } else if (HostVolumes.isSingleWriter(request)) {
                     shuttingDown.stream()
-                            .filter(one -> HostVolumes.mayWrite(one, source, VolumeContext.asksOf(one, view)))
-                            .forEach(one -> before.add(one.id()));
+                            .filter(allocation -> HostVolumes.mayWrite(
+                                    allocation, source, VolumeContext.requestsOf(allocation, view)))
+                            .forEach(allocation -> before.add(allocation.id()));
                 }
             }
         }
@@ -55,13 +56,13 @@ public final class StartOrder {
 
     /** Adds those that still write a CSI volume, on whatever node, unless several may write it. */
     private static void addWriters(
-            Allocation row, VolumeAsk ask, String source, VerifyView view, Set<AllocationId> before) {
+            Allocation row, VolumeAsk request, String source, VerifyView view, Set<AllocationId> before) {
         String namespace = row.slot().job().namespace();
         for (Volume volume : view.volumes()) {
-            boolean isAsked = volume.kind() == Volume.Kind.CSI
+            boolean isRequested = volume.kind() == Volume.Kind.CSI
                     && volume.id().equals(source)
                     && volume.namespace().equals(namespace);
-            if (!isAsked || CsiVolumes.isShared(volume, ask)) {
+            if (!isRequested || CsiVolumes.isShared(volume, request)) {
                 continue;
             }
             for (Volume.Claim claim : volume.claims()) {

@@ -48,10 +48,10 @@ public final class SubmissionRules {
     private static List<JobProblem> withTimeZone(List<JobProblem> others, Job job, String keptTimeZone) {
         List<JobProblem> problems = others;
         String timeZone = timeZoneOf(job);
-        String breach = timeZone.equals(keptTimeZone) ? "" : TimeZones.breach(timeZone);
-        if (!breach.isEmpty()) {
+        String violation = timeZone.equals(keptTimeZone) ? "" : TimeZones.violation(timeZone);
+        if (!violation.isEmpty()) {
             problems = new ArrayList<>(problems);
-            problems.add(new JobProblem(TIME_ZONE, TIME_ZONE + " " + breach));
+            problems.add(new JobProblem(TIME_ZONE, TIME_ZONE + " " + violation));
         }
         return problems;
     }
@@ -62,7 +62,7 @@ public final class SubmissionRules {
         return periodic == null ? "" : periodic.timeZone();
     }
 
-    /** Why {@code job} cannot replace {@code stored}, as one sentence about the first violation; empty if it can. */
+    /** Why {@code job} cannot replace {@code stored}, as a message about the first violation; empty if it can. */
     public static String refusal(Job job, @Nullable Job stored) {
         return refusal(job, stored, new ValidJobs());
     }
@@ -96,16 +96,16 @@ public final class SubmissionRules {
         }
 
         private void add(Preferences preferences) {
-            preferences.affinities().forEach(one -> conditions.add(one.condition()));
-            preferences.spreads().forEach(one -> targets.add(one.attribute()));
+            preferences.affinities().forEach(affinity -> conditions.add(affinity.condition()));
+            preferences.spreads().forEach(spread -> targets.add(spread.attribute()));
         }
 
         private void add(Task task) {
             conditions.addAll(task.constraints());
-            task.affinities().forEach(one -> conditions.add(one.condition()));
+            task.affinities().forEach(affinity -> conditions.add(affinity.condition()));
             for (DeviceAsk device : task.needs().devices()) {
                 conditions.addAll(device.constraints());
-                device.affinities().forEach(one -> conditions.add(one.condition()));
+                device.affinities().forEach(affinity -> conditions.add(affinity.condition()));
             }
         }
 

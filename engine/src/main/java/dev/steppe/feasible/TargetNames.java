@@ -28,8 +28,8 @@ record TargetNames(String subject, List<String> names, List<String> families) {
         return all;
     }
 
-    /** The rest of a sentence about the unknown target {@code written}. */
-    String breach(String written) {
+    /** The rest of a message about the unknown target {@code written}. */
+    String violation(String written) {
         String meant = suggestion(written);
         List<String> all = written();
         String last = all.remove(all.size() - 1);
@@ -43,12 +43,12 @@ record TargetNames(String subject, List<String> names, List<String> families) {
         String name = bare(written);
         int dot = name.indexOf('.');
         String nearest = SpellingSuggestion.to(name, names);
-        for (String one : names) {
+        for (String known : names) {
             // node.name for node.unique.name
             boolean isShortened = dot > 0
-                    && one.startsWith(name.substring(0, dot + 1))
-                    && one.endsWith(name.substring(name.lastIndexOf('.')));
-            nearest = nearest.isEmpty() && isShortened ? one : nearest;
+                    && known.startsWith(name.substring(0, dot + 1))
+                    && known.endsWith(name.substring(name.lastIndexOf('.')));
+            nearest = nearest.isEmpty() && isShortened ? known : nearest;
         }
         if (!nearest.isEmpty() || dot <= 0 || dot + 1 == name.length()) {
             return nearest.isEmpty() ? "" : target(nearest);

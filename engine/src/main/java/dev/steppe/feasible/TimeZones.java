@@ -14,7 +14,7 @@ final class TimeZones {
     private TimeZones() {}
 
     /** What is wrong with {@code name}, and a suggestion; empty if this JDK knows it. */
-    static String breach(String name) {
+    static String violation(String name) {
         if (Timetable.isTimeZone(name)) {
             return "";
         }

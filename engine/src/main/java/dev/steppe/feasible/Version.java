@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A version such as {@code 1.4}, {@code v2.0.0-beta1}, {@code 1.3.0+ent} or {@code 4.18.0-305.el8.x86_64}
- * ({@code engine/docs/jobs/constraints.md#versions}). Omitted segments are 0. Everything after a plus sign is ignored in
- * comparisons.
+ * ({@code engine/docs/jobs/constraints.md#versions}). Omitted segments are 0. Everything after a plus sign is ignored
+ * in comparisons.
  *
  * @param segments as written, at least one
  * @param suffix the rest, split at the dots; may be empty
@@ -41,7 +41,7 @@ record Version(List<Long> segments, List<String> suffix, boolean isPrerelease) {
     private static final String SEPARATORS = "-_.~";
 
     /**
-     * Parses with the syntax of the first release, where every suffix is a prerelease; null if it is not a version.
+     * Parses with the syntax of level 0, where every suffix is a prerelease; null if it is not a version.
      *
      * @param isStrict whether a prerelease needs a hyphen: {@code 1.0beta} is a version, but not a semantic version
      */
@@ -163,20 +163,20 @@ record Version(List<Long> segments, List<String> suffix, boolean isPrerelease) {
         return parts;
     }
 
-    private static boolean isOfPart(char one) {
-        return isLetterOrDigit(one) || one == '-' || one == '~';
+    private static boolean isOfPart(char c) {
+        return isLetterOrDigit(c) || c == '-' || c == '~';
     }
 
-    private static boolean isLetterOrDigit(char one) {
-        return isDigit(one) || isLetter(one);
+    private static boolean isLetterOrDigit(char c) {
+        return isDigit(c) || isLetter(c);
     }
 
-    private static boolean isDigit(char one) {
-        return one >= '0' && one <= '9';
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
     }
 
-    private static boolean isLetter(char one) {
-        return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z');
+    private static boolean isLetter(char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
     }
 
     /** Whether the first word of a suffix marks a version before the release. */

@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of bounds such as {@code >= 1.2, < 2} ({@code engine/docs/jobs/constraints.md#versions}). Accepts only versions.
+ * A list of bounds such as {@code >= 1.2, < 2} ({@code engine/docs/jobs/constraints.md#versions}). Accepts only
+ * versions.
  */
 final class VersionBounds implements ValuePredicate {
     private static final List<String> OPERATORS = List.of(">=", "<=", "!=", "~>", ">", "<", "=");
@@ -75,15 +76,16 @@ final class VersionBounds implements ValuePredicate {
 
     /** Whether two of the bounds exclude each other. Considers only bounds without a suffix. */
     boolean areContrary() {
-        for (Bound one : bounds) {
+        for (Bound bound : bounds) {
             for (Bound other : bounds) {
-                int order = other.version().compare(one.version());
-                boolean isPlain = !one.version().hasSuffix() && !other.version().hasSuffix();
-                boolean isApart = order > 0 && !one.allows(1) && !other.allows(-1);
+                int order = other.version().compare(bound.version());
+                boolean isPlain =
+                        !bound.version().hasSuffix() && !other.version().hasSuffix();
+                boolean isApart = order > 0 && !bound.allows(1) && !other.allows(-1);
                 boolean isEqual = order == 0
-                        && !(one.allowsEqual() && other.allowsEqual())
-                        && !(one.allows(1) && other.allows(1))
-                        && !(one.allows(-1) && other.allows(-1));
+                        && !(bound.allowsEqual() && other.allowsEqual())
+                        && !(bound.allows(1) && other.allows(1))
+                        && !(bound.allows(-1) && other.allows(-1));
                 if (isPlain && (isApart || isEqual)) {
                     return true;
                 }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 final class VersionBoundsCheck {
     private VersionBoundsCheck() {}
 
-    /** The rest of a sentence about the list; empty if some version satisfies it. */
-    static String breach(Operator operator, String list) {
+    /** The rest of a message about the list; empty if some version satisfies it. */
+    static String violation(Operator operator, String list) {
         boolean isSemantic = operator == Operator.SEMVER;
         VersionBounds bounds = read(list, isSemantic, ConditionParser.NEWEST);
         VersionBounds before = read(list, isSemantic, ConditionParser.FIRST);

@@ -41,12 +41,12 @@ final class VolumeContext {
 
     /** The volume requests of an allocation's group; null if its version or group no longer exists. */
     @Nullable
-    List<VolumeAsk> asksOf(Allocation allocation) {
-        return asksOf(allocation, proposal.view());
+    List<VolumeAsk> requestsOf(Allocation allocation) {
+        return requestsOf(allocation, proposal.view());
     }
 
     /** The same with the versions of {@code view}. */
-    static @Nullable List<VolumeAsk> asksOf(Allocation allocation, VerifyView view) {
+    static @Nullable List<VolumeAsk> requestsOf(Allocation allocation, VerifyView view) {
         Allocation.Origin origin = allocation.origin();
         JobVersion version = view.jobVersion(allocation.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
         return version == null

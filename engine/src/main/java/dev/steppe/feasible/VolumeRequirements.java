@@ -35,7 +35,7 @@ final class VolumeRequirements {
      *
      * @param reserved ids of registered volumes of which it must use one; empty = any volume
      */
-    private record Request(VolumeAsk ask, String source, Set<String> reserved) {}
+    private record Request(VolumeAsk volume, String source, Set<String> reserved) {}
 
     /**
      * The requests of {@code group} of {@code job}.
@@ -54,7 +54,7 @@ final class VolumeRequirements {
             return all;
         }
         List<VolumeAsk> hostFirst = new ArrayList<>(all);
-        hostFirst.sort(Comparator.comparing(ask -> ask.kind() != VolumeAsk.Kind.HOST));
+        hostFirst.sort(Comparator.comparing(request -> request.kind() != VolumeAsk.Kind.HOST));
         return hostFirst;
     }
 
@@ -80,10 +80,10 @@ final class VolumeRequirements {
             csi = new CsiVolumes(job, context);
         }
         List<Request> requests = new ArrayList<>(asks.size());
-        for (VolumeAsk ask : asks) {
-            String source = ask.sourceOf(ordinal);
-            boolean isSticky = ask.kind() == VolumeAsk.Kind.HOST && ask.sticky();
-            requests.add(new Request(ask, source, isSticky ? host.reserved(source) : Set.of()));
+        for (VolumeAsk request : asks) {
+            String source = request.sourceOf(ordinal);
+            boolean isSticky = request.kind() == VolumeAsk.Kind.HOST && request.sticky();
+            requests.add(new Request(request, source, isSticky ? host.reserved(source) : Set.of()));
         }
         current = new Requests(proposal, host, csi, requests);
     }
@@ -100,9 +100,9 @@ final class VolumeRequirements {
         }
         for (Request request : now.requests()) {
             String reason = null;
-            if (request.ask().kind() == VolumeAsk.Kind.CSI) {
-                reason = now.csi().refusal(node, request.ask(), request.source());
-            } else if (!now.host().areOn(node, request.ask(), request.source(), request.reserved())) {
+            if (request.volume().kind() == VolumeAsk.Kind.CSI) {
+                reason = now.csi().refusal(node, request.volume(), request.source());
+            } else if (!now.host().areOn(node, request.volume(), request.source(), request.reserved())) {
                 reason = HostVolumes.REASON;
             }
             if (reason != null) {
@@ -118,7 +118,7 @@ final class VolumeRequirements {
         return now == null
                 ? List.of()
                 : now.requests().stream()
-                        .filter(request -> request.ask().kind() == VolumeAsk.Kind.CSI)
+                        .filter(request -> request.volume().kind() == VolumeAsk.Kind.CSI)
                         .filter(request -> !now.csi().exists(request.source()))
                         .map(request -> "csi-volume:" + job.namespace() + ":" + request.source())
                         .toList();

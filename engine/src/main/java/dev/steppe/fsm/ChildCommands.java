@@ -200,17 +200,17 @@ final class ChildCommands {
                 : child;
     }
 
-    /** Adds the payload to the unread members, which are one JSON object. */
-    private static Opaque withPayload(Opaque members, Opaque payload) {
+    /** Adds the payload to the unread fields, which are one JSON object. */
+    private static Opaque withPayload(Opaque fields, Opaque payload) {
         if (payload.lengthBytes() == 0) {
-            return members;
+            return fields;
         }
-        String member = "\"Payload\":\"" + Base64.getEncoder().encodeToString(payload.bytes()) + "\"}";
-        String text = members.text();
+        String field = "\"Payload\":\"" + Base64.getEncoder().encodeToString(payload.bytes()) + "\"}";
+        String text = fields.text();
         int end = text.lastIndexOf('}');
         boolean isEmpty = end < 0
                 || text.substring(0, end).isBlank()
                 || text.substring(0, end).trim().equals("{");
-        return Opaque.of(isEmpty ? "{" + member : text.substring(0, end) + "," + member);
+        return Opaque.of(isEmpty ? "{" + field : text.substring(0, end) + "," + field);
     }
 }

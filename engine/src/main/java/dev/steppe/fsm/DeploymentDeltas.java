@@ -113,12 +113,10 @@ final class DeploymentDeltas {
      */
     private static long requireProgressByMs(
             EntryTx entry, Deployment deployment, Deployment.GroupState group, Delta delta) {
-        long patienceMs = DeploymentTransitions.patienceMs(entry, deployment, group);
+        long timeoutMs = DeploymentTransitions.progressTimeoutMs(entry, deployment, group);
         long armedMs = group.requireProgressByMs();
         boolean isArming = armedMs == 0 && delta.placed > 0;
-        return patienceMs > 0 && (isArming || delta.hasProgress)
-                ? Math.max(armedMs, entry.afterMs(patienceMs))
-                : armedMs;
+        return timeoutMs > 0 && (isArming || delta.hasProgress) ? Math.max(armedMs, entry.afterMs(timeoutMs)) : armedMs;
     }
 
     private Delta of(long deploymentId, String group) {

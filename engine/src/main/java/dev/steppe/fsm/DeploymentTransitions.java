@@ -84,7 +84,7 @@ final class DeploymentTransitions {
      * How long a group may go without progress; 0 = for ever. A group without a progress deadline has the stall time of
      * its rollout, if it belongs to one.
      */
-    static long patienceMs(EntryTx entry, Deployment deployment, Deployment.GroupState group) {
+    static long progressTimeoutMs(EntryTx entry, Deployment deployment, Deployment.GroupState group) {
         RolloutMembership membership = deployment.membership();
         return group.progressDeadlineMs() == 0
                         && membership != null
@@ -96,8 +96,8 @@ final class DeploymentTransitions {
     /** The same group with other canaries, and with its progress deadline restarted if it has one. */
     static Deployment.GroupState rearmed(
             EntryTx entry, Deployment deployment, Deployment.GroupState group, Deployment.Canaries canaries) {
-        long patienceMs = patienceMs(entry, deployment, group);
-        long requireProgressByMs = patienceMs > 0 ? entry.afterMs(patienceMs) : 0;
+        long timeoutMs = progressTimeoutMs(entry, deployment, group);
+        long requireProgressByMs = timeoutMs > 0 ? entry.afterMs(timeoutMs) : 0;
         return group.toBuilder()
                 .requireProgressByMs(requireProgressByMs)
                 .canaries(canaries)
@@ -239,9 +239,9 @@ final class DeploymentTransitions {
 
     /**
      * Fails a non-terminal deployment ({@code engine/docs/jobs/deployments.md#failure-and-rollback},
-     * {@code engine/docs/jobs/rollouts.md#rollback}). A pending deployment only loses its staged version. Otherwise, if its
-     * version is current and one of its groups has auto-revert, the job is reverted to the newest stable version; the
-     * job is evaluated again in any case.
+     * {@code engine/docs/jobs/rollouts.md#rollback}). A pending deployment only loses its staged version. Otherwise, if
+     * its version is current and one of its groups has auto-revert, the job is reverted to the newest stable version;
+     * the job is evaluated again in any case.
      */
     static Deployment fail(EntryTx entry, Deployment deployment, StatusReason reason, String detail) {
         String cause = detail.isEmpty() ? reason.text() : reason.text() + ": " + detail;
@@ -269,10 +269,11 @@ final class DeploymentTransitions {
             return;
         }
         Deployment latest = null;
-        for (Deployment one : entry.state().deploymentsOfJob(key)) {
-            boolean isOfCurrent = one.version().jobVersion() == current.version()
-                    && one.version().jobCreateIndex() == current.indexes().createIndex();
-            latest = isOfCurrent ? one : latest;
+        for (Deployment deployment : entry.state().deploymentsOfJob(key)) {
+            boolean isOfCurrent = deployment.version().jobVersion() == current.version()
+                    && deployment.version().jobCreateIndex()
+                            == current.indexes().createIndex();
+            latest = isOfCurrent ? deployment : latest;
         }
         if (latest == null || latest.status() != DeploymentStatus.FAILED) {
             return;

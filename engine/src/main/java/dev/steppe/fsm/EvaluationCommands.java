@@ -25,10 +25,10 @@ final class EvaluationCommands {
                     EntryTx.IDS_MAX,
                     "split the request");
         }
-        for (Command.CreateEvaluations.Asked asked : command.asked()) {
-            JobVersion job = entry.state().job(asked.job());
+        for (Command.CreateEvaluations.Asked request : command.asked()) {
+            JobVersion job = entry.state().job(request.job());
             if (job != null) {
-                entry.createEvaluation(job, asked.trigger(), asked.waitUntilMs(), asked.deploymentId());
+                entry.createEvaluation(job, request.trigger(), request.waitUntilMs(), request.deploymentId());
             }
         }
         return entry.done();

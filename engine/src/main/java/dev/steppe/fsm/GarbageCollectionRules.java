@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a row may be collected; shared by the leader's garbage collector and apply. Created for one state and
  * used by one thread. Collecting rows that it approved does not change its other answers.
  *
- * <p>Follows {@code engine/docs/operate/garbage-collection.md#what-may-go}, and keeps more rows where a planner would decide
- * differently without them. While a job is not stopped, it keeps the last allocation of each name, allocations whose
- * data a volume holds, the canaries of an unfinished deployment, and the rows that show whether a version was placed
- * and deployed. The number of these rows is bounded by the size of the job, not by time.
+ * <p>Follows {@code engine/docs/operate/garbage-collection.md#what-may-go}, and keeps more rows where a planner would
+ * decide differently without them. While a job is not stopped, it keeps the last allocation of each name, allocations
+ * whose data a volume holds, the canaries of an unfinished deployment, and the rows that show whether a version was
+ * placed and deployed. The number of these rows is bounded by the size of the job, not by time.
  */
 public final class GarbageCollectionRules {
     /** How long the end of an allocation is waited for after the kill timeout of its tasks. */
@@ -149,7 +149,7 @@ public final class GarbageCollectionRules {
                 && deployment.status() != DeploymentStatus.SUCCESSFUL
                 && deployment.version().equals(current)
                 && deployment.groups().stream()
-                        .anyMatch(one -> one.canaries().placed().contains(row.id()));
+                        .anyMatch(state -> state.canaries().placed().contains(row.id()));
     }
 
     /** Whether its client may still be running it, and can still report how it ended. */
@@ -212,9 +212,9 @@ public final class GarbageCollectionRules {
 
     /**
      * Whether other regions may still request the outcome of its rollout
-     * ({@code engine/docs/jobs/rollouts.md#operator-actions}). There is no time limit, and this region does not know when
-     * the last one has finished. A later successful rollout proves that this one has ended in all regions. So a purged
-     * job leaves one such row, plus those of later failed rollouts.
+     * ({@code engine/docs/jobs/rollouts.md#operator-actions}). There is no time limit, and this region does not know
+     * when the last one has finished. A later successful rollout proves that this one has ended in all regions. So a
+     * purged job leaves one such row, plus those of later failed rollouts.
      */
     private boolean isNeededByOtherRegions(Deployment row) {
         return row.membership() != null

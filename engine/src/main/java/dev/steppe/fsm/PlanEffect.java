@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the verified parts of one plan ({@code engine/docs/reference/evaluations.md#plan-verification}). Used once. */
+/**
+ * Writes the verified parts of one plan ({@code engine/docs/reference/evaluations.md#plan-verification}). Used once.
+ */
 final class PlanEffect {
     private static final String EVICTED = "makes room for a more important one";
 
@@ -355,13 +357,14 @@ final class PlanEffect {
     /** The deployment that released an earlier version of the group; 0 = none. */
     private long releaseOf(long version, String group) {
         long releaseId = 0;
-        for (Deployment one : entry.state().deploymentsOfJob(plan.job())) {
-            boolean isOfVersion = one.version().jobVersion() == version
-                    && one.version().jobCreateIndex() == current().indexes().createIndex();
-            boolean hasGroup = one.groups().stream()
+        for (Deployment deployment : entry.state().deploymentsOfJob(plan.job())) {
+            boolean isOfVersion = deployment.version().jobVersion() == version
+                    && deployment.version().jobCreateIndex()
+                            == current().indexes().createIndex();
+            boolean hasGroup = deployment.groups().stream()
                     .anyMatch(state ->
                             state.group().equals(group) && !state.canaries().isWaiting());
-            releaseId = isOfVersion && hasGroup ? one.id() : releaseId;
+            releaseId = isOfVersion && hasGroup ? deployment.id() : releaseId;
         }
         return releaseId;
     }

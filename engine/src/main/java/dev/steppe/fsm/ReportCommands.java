@@ -53,11 +53,11 @@ final class ReportCommands {
     static CommandOutcome report(EntryTx entry, Command.ReportNodes command) {
         ReportCommands reports = new ReportCommands(entry);
         Set<String> unknownNodeIds = new HashSet<>(); // never iterated here
-        for (Command.ReportAllocations one : command.reports()) {
-            if (entry.state().node(one.nodeId()) == null) {
-                unknownNodeIds.add(one.nodeId());
+        for (Command.ReportAllocations report : command.reports()) {
+            if (entry.state().node(report.nodeId()) == null) {
+                unknownNodeIds.add(report.nodeId());
             } else {
-                reports.apply(one);
+                reports.apply(report);
             }
         }
         reports.deltas.flush(entry);

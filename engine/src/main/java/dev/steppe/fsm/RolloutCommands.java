@@ -94,14 +94,14 @@ final class RolloutCommands {
         if (target == null) {
             return moved(entry, notMoved(deployment, command), deployment);
         }
-        boolean isAsked = command.reason() == StatusReason.OPERATOR;
+        boolean isRequested = command.reason() == StatusReason.OPERATOR;
         boolean isHeldBack = deployment.isHeld() && !target.isAbsorbed();
-        if (!isAsked && (isHeldBack || isUnproven(entry, deployment, command.verb()))) {
+        if (!isRequested && (isHeldBack || isUnproven(entry, deployment, command.verb()))) {
             return moved(entry, VerbOutcome.REFUSED, deployment);
         }
         return switch (command.verb()) {
             case RUN -> run(entry, deployment);
-            case COMPLETE -> complete(entry, deployment, isAsked);
+            case COMPLETE -> complete(entry, deployment, isRequested);
             case PREPARE ->
                 applied(entry, DeploymentTransitions.move(entry, deployment, target, StatusReason.NONE, ""));
             case COMMIT, UNBLOCK -> applied(entry, DeploymentTransitions.succeed(entry, deployment));
@@ -117,12 +117,12 @@ final class RolloutCommands {
     }
 
     /** Ends the wait of a region that is complete; an operator need not wait for its time. */
-    private static CommandOutcome complete(EntryTx entry, Deployment deployment, boolean isAsked) {
+    private static CommandOutcome complete(EntryTx entry, Deployment deployment, boolean isRequested) {
         RolloutMembership baking = DeploymentTransitions.baking(deployment);
         if (baking == null || !deployment.isHealthy()) {
             return moved(entry, VerbOutcome.REFUSED, deployment);
         }
-        Deployment now = isAsked
+        Deployment now = isRequested
                 ? DeploymentTransitions.block(entry, deployment, baking)
                 : DeploymentTransitions.complete(entry, deployment);
         return moved(entry, now.equals(deployment) ? VerbOutcome.REFUSED : VerbOutcome.APPLIED, now);

@@ -75,8 +75,8 @@ final class VersionCommands {
             return scaleInPlace(entry, current, active, group, command.count());
         }
         List<TaskGroup> groups = new ArrayList<>();
-        for (TaskGroup one : current.spec().groups()) {
-            groups.add(one.equals(group) ? one.withCount(command.count()) : one);
+        for (TaskGroup taskGroup : current.spec().groups()) {
+            groups.add(taskGroup.equals(group) ? taskGroup.withCount(command.count()) : taskGroup);
         }
         Job scaled = current.spec().withGroups(groups);
         refusal = JobCommands.invalid(entry, scaled);
@@ -106,9 +106,9 @@ final class VersionCommands {
         entry.state().putJob(row);
         if (active != null) {
             List<Deployment.GroupState> groups = new ArrayList<>();
-            for (Deployment.GroupState one : active.groups()) {
-                boolean isLess = one.group().equals(group.name()) && one.desiredTotal() > count;
-                groups.add(isLess ? one.toBuilder().desiredTotal(count).build() : one);
+            for (Deployment.GroupState state : active.groups()) {
+                boolean isLess = state.group().equals(group.name()) && state.desiredTotal() > count;
+                groups.add(isLess ? state.toBuilder().desiredTotal(count).build() : state);
             }
             entry.state().putDeployment(active.withGroups(groups, entry.index()));
         }

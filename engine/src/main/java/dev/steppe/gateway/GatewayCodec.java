@@ -163,10 +163,10 @@ public final class GatewayCodec {
      */
     public int encode(GatewayMessage message, MutableDirectBuffer buffer, int offset) {
         writer.begin(buffer, offset).u8(VERSION);
-        if (message instanceof Ask ask) {
-            encodeRequest(ask, buffer);
-        } else if (message instanceof Answer answer) {
-            encodeAnswer(answer, buffer);
+        if (message instanceof Ask request) {
+            encodeRequest(request, buffer);
+        } else if (message instanceof Answer response) {
+            encodeResponse(response, buffer);
         }
         return writer.offset() - offset;
     }
@@ -175,11 +175,11 @@ public final class GatewayCodec {
      * The same for a peer that has announced {@code peerLevel}. An older build would not know the code of a refusal,
      * and gets its message.
      */
-    public int encode(Answer answer, int peerLevel, MutableDirectBuffer buffer, int offset) {
+    public int encode(Answer response, int peerLevel, MutableDirectBuffer buffer, int offset) {
         return encode(
-                peerLevel < ApplyRule.NEWEST_LEVEL && answer instanceof Refused refused
+                peerLevel < ApplyRule.NEWEST_LEVEL && response instanceof Refused refused
                         ? new Refused(refused.requestId(), refused.sentence())
-                        : answer,
+                        : response,
                 buffer,
                 offset);
     }
@@ -201,18 +201,18 @@ public final class GatewayCodec {
         return new Refusal(code, BasicCodecs.TEXT_MAP.take(reader));
     }
 
-    private void encodeRequest(Ask ask, MutableDirectBuffer buffer) {
-        if (ask instanceof Propose propose) {
+    private void encodeRequest(Ask request, MutableDirectBuffer buffer) {
+        if (request instanceof Propose propose) {
             writer.u8(PROPOSE).i64(propose.requestId());
             writer.nested(commands.encode(propose.command(), buffer, writer.offset() + Integer.BYTES));
-        } else if (ask instanceof Submit submit) {
+        } else if (request instanceof Submit submit) {
             writer.u8(submit.source().lengthBytes() == 0 ? SUBMIT : SUBMIT_WITH_SOURCE)
                     .i64(submit.requestId())
                     .i64(submit.checkIndex())
                     .i64(submit.submitTimeMs());
             writer.nested(jobs.encode(submit.job(), buffer, writer.offset() + Integer.BYTES));
             putSource(submit.source());
-        } else if (ask instanceof SubmitRollout submit) {
+        } else if (request instanceof SubmitRollout submit) {
             writer.u8(submit.source().lengthBytes() == 0 ? SUBMIT_ROLLOUT : SUBMIT_ROLLOUT_WITH_SOURCE)
                     .i64(submit.requestId())
                     .i64(submit.submitTimeMs())
@@ -220,106 +220,106 @@ public final class GatewayCodec {
             RolloutCodecs.CHECK_INDEXES.put(submit.checkIndexes(), writer);
             writer.nested(jobs.encode(submit.job(), buffer, writer.offset() + Integer.BYTES));
             putSource(submit.source());
-        } else if (ask instanceof CommandRollout command) {
+        } else if (request instanceof CommandRollout command) {
             writer.u8(COMMAND_ROLLOUT).i64(command.requestId());
             writer.text(command.job().namespace()).text(command.job().id()).text(command.verb());
             RolloutCodecs.ARGUMENTS.put(command.arguments(), writer);
-        } else if (ask instanceof Steer steer) {
+        } else if (request instanceof Steer steer) {
             writer.u8(STEER).i64(steer.requestId());
             writer.text(steer.job().namespace()).text(steer.job().id()).word(steer.verb());
-        } else if (ask instanceof Beat beat) {
+        } else if (request instanceof Beat beat) {
             writer.u8(BEAT).i64(beat.requestId()).texts(beat.nodeIds());
-        } else if (ask instanceof Sync sync) {
+        } else if (request instanceof Sync sync) {
             writer.u8(SYNC).i64(sync.requestId()).texts(sync.nodeIds());
-        } else if (ask instanceof Renew renew) {
+        } else if (request instanceof Renew renew) {
             writer.u8(RENEW).i64(renew.requestId()).texts(renew.nodeIds());
-        } else if (ask instanceof Watch watch) {
+        } else if (request instanceof Watch watch) {
             writer.u8(WATCH).i64(watch.requestId()).text(watch.nodeId()).i64(watch.sinceIndex());
-        } else if (ask instanceof ReadSpec read) {
+        } else if (request instanceof ReadSpec read) {
             AllocationId id = read.allocation();
             writer.u8(READ_SPEC).i64(read.requestId()).i64(id.term()).i64(id.sequence());
-        } else if (ask instanceof ReadShutdown read) {
+        } else if (request instanceof ReadShutdown read) {
             AllocationId id = read.allocation();
             writer.u8(READ_SHUTDOWN).i64(read.requestId()).i64(id.term()).i64(id.sequence());
-        } else if (ask instanceof ReadAllocationStates read) {
+        } else if (request instanceof ReadAllocationStates read) {
             writer.u8(READ_ALLOCATION_STATES).i64(read.requestId()).text(read.nodeId());
-        } else if (ask instanceof FindServers find) {
+        } else if (request instanceof FindServers find) {
             writer.u8(FIND_SERVERS).i64(find.requestId());
-        } else if (ask instanceof OfServer ofServer) {
+        } else if (request instanceof OfServer ofServer) {
             encodeRequestOfServer(ofServer);
-        } else if (!DiskCodecs.put(ask, writer) && !VariableCodecs.put(ask, writer)) {
-            throw Invariant.broken("a request that has no codec", ask.toString());
+        } else if (!DiskCodecs.put(request, writer) && !VariableCodecs.put(request, writer)) {
+            throw Invariant.broken("a request that has no codec", request.toString());
         }
     }
 
-    private void encodeRequestOfServer(OfServer ask) {
-        if (ask instanceof Read read) {
+    private void encodeRequestOfServer(OfServer request) {
+        if (request instanceof Read read) {
             writer.u8(READ).i64(read.requestId());
-        } else if (ask instanceof Collect collect) {
+        } else if (request instanceof Collect collect) {
             writer.u8(COLLECT).i64(collect.requestId());
-        } else if (ask instanceof DeleteEvaluations delete) {
+        } else if (request instanceof DeleteEvaluations delete) {
             writer.u8(DELETE_EVALUATIONS).i64(delete.requestId());
             writer.var(delete.evaluations().size());
             delete.evaluations().forEach(writer::i64);
-        } else if (ask instanceof DescribeMembers describe) {
+        } else if (request instanceof DescribeMembers describe) {
             writer.u8(DESCRIBE_MEMBERS).i64(describe.requestId());
-        } else if (ask instanceof ChangeMembers change) {
+        } else if (request instanceof ChangeMembers change) {
             writer.u8(CHANGE_MEMBERS).i64(change.requestId()).word(change.change());
             writer.i32(change.memberId()).text(change.host()).i32(change.port());
         } else {
-            throw Invariant.broken("a request that has no codec", ask.toString());
+            throw Invariant.broken("a request that has no codec", request.toString());
         }
     }
 
-    private void encodeAnswer(Answer answer, MutableDirectBuffer buffer) {
-        if (answer instanceof Accepted accepted) {
+    private void encodeResponse(Answer response, MutableDirectBuffer buffer) {
+        if (response instanceof Accepted accepted) {
             writer.u8(ACCEPTED).i64(accepted.requestId()).i64(accepted.index()).i64(accepted.version());
-        } else if (answer instanceof Refused refused) {
+        } else if (response instanceof Refused refused) {
             encodeRefusal(refused.requestId(), refused.refusal());
-        } else if (answer instanceof Busy busy) {
+        } else if (response instanceof Busy busy) {
             writer.u8(BUSY).i64(busy.requestId());
-        } else if (answer instanceof NotLeader notLeader) {
+        } else if (response instanceof NotLeader notLeader) {
             writer.u8(NOT_LEADER).i64(notLeader.requestId()).i32(notLeader.leaderId());
-        } else if (answer instanceof Unknown unknown) {
+        } else if (response instanceof Unknown unknown) {
             writer.u8(UNKNOWN).i64(unknown.requestId()).text(unknown.sentence());
-        } else if (answer instanceof Assigned assigned) {
+        } else if (response instanceof Assigned assigned) {
             writer.u8(ASSIGNED).i64(assigned.requestId()).i64(assigned.index());
             writer.var(assigned.assignments().size());
             assigned.assignments().forEach(this::assignment);
-        } else if (answer instanceof AssignmentChanges changes) {
+        } else if (response instanceof AssignmentChanges changes) {
             writer.u8(ASSIGNMENT_CHANGES).i64(changes.requestId());
             writer.i64(changes.index()).i64(changes.sinceIndex());
             writer.var(changes.assignments().size());
             changes.assignments().forEach(this::assignment);
             writer.var(changes.endedIds().size());
             changes.endedIds().forEach(id -> writer.i64(id.term()).i64(id.sequence()));
-        } else if (answer instanceof Renewed renewed) {
+        } else if (response instanceof Renewed renewed) {
             writer.u8(RENEWED).i64(renewed.requestId()).i64(renewed.ttlMs()).texts(renewed.unregisteredIds());
-        } else if (answer instanceof Spec spec) {
+        } else if (response instanceof Spec spec) {
             writer.u8(SPEC).i64(spec.requestId()).i64(spec.jobVersion()).i64(spec.deploymentId());
             writer.nested(jobs.encode(spec.job(), buffer, writer.offset() + Integer.BYTES));
-        } else if (answer instanceof ConditionFailed failed) {
+        } else if (response instanceof ConditionFailed failed) {
             writer.u8(CONDITION_FAILED).i64(failed.requestId());
             writer.i64(failed.index()).text(failed.key()).i64(failed.modifyIndex());
-        } else if (answer instanceof Shutdown shutdown) {
+        } else if (response instanceof Shutdown shutdown) {
             writer.u8(SHUTDOWN).i64(shutdown.requestId()).flag(shutdown.skipsDelay());
-        } else if (answer instanceof AllocationStates states) {
+        } else if (response instanceof AllocationStates states) {
             STATES.put(states.states(), writer.u8(ALLOCATION_STATES).i64(states.requestId()));
             STOPPED_IDS.put(states.stoppedIds(), writer);
             writer.flag(states.isRegionNew());
-        } else if (answer instanceof Members members) {
+        } else if (response instanceof Members members) {
             writer.u8(MEMBERS).i64(members.requestId());
             writer.var(members.members().size());
             members.members().forEach(this::member);
-        } else if (answer instanceof Rollout rollout) {
+        } else if (response instanceof Rollout rollout) {
             writer.u8(ROLLOUT).i64(rollout.requestId()).text(rollout.problem());
             RolloutCodecs.REPORT.put(rollout.report(), writer);
-        } else if (answer instanceof Servers servers) {
+        } else if (response instanceof Servers servers) {
             writer.u8(SERVERS).i64(servers.requestId()).i32(servers.leaderId());
             writer.var(servers.servers().size());
             servers.servers().forEach(server -> writer.i32(server.memberId()).texts(server.addresses()));
-        } else if (!DiskCodecs.put(answer, writer) && !VariableCodecs.put(answer, writer)) {
-            throw Invariant.broken("an answer that has no codec", answer.toString());
+        } else if (!DiskCodecs.put(response, writer) && !VariableCodecs.put(response, writer)) {
+            throw Invariant.broken("an answer that has no codec", response.toString());
         }
     }
 
@@ -371,7 +371,7 @@ public final class GatewayCodec {
         try {
             message = kind < ACCEPTED || kind >= READ
                     ? decodeRequest(kind, requestId, buffer)
-                    : decodeAnswer(kind, requestId, buffer);
+                    : decodeResponse(kind, requestId, buffer);
         } catch (IllegalArgumentException refusal) {
             throw new MalformedBytes("an invalid value: " + refusal.getMessage());
         }
@@ -456,7 +456,7 @@ public final class GatewayCodec {
         return job;
     }
 
-    private Answer decodeAnswer(int kind, long requestId, DirectBuffer buffer) throws MalformedBytes {
+    private Answer decodeResponse(int kind, long requestId, DirectBuffer buffer) throws MalformedBytes {
         return switch (kind) {
             case ACCEPTED -> new Accepted(requestId, reader.i64(), reader.i64());
             case REFUSED -> new Refused(requestId, reader.text());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** A message between a client and a server. */
 @Api
 public sealed interface GatewayMessage {
-    /** Chosen by the client, unique on its link; returned in the answer. */
+    /** Chosen by the client, unique on its link; returned in the response. */
     long requestId();
 
     /** A client's request; each is answered once on the same link, or the link closes. */
@@ -29,7 +29,7 @@ public sealed interface GatewayMessage {
     /** A request that only a server of the same region may send; a client is refused. */
     sealed interface OfServer extends Ask {}
 
-    /** A server's answer. */
+    /** A server's response. */
     sealed interface Answer extends GatewayMessage {}
 
     /**
@@ -78,7 +78,7 @@ public sealed interface GatewayMessage {
      * Submits a job of several regions under conditions. To a server whose build announces no message version
      * ({@code Link.peerVersion()} is 0) send a {@link Submit} instead.
      *
-     * @param checkIndexes the job must not have changed in these regions since the answer that contained the index;
+     * @param checkIndexes the job must not have changed in these regions since the response that contained the index;
      *     other regions are not compared
      * @param isForced roll out although nothing would change
      * @param source as for {@link Submit}; stored by each region of the job
@@ -106,7 +106,7 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * Asks about the newest rollout of a job, or steers it in all of its regions; any of them answers {@link Rollout}.
+     * Queries the newest rollout of a job, or steers it in all of its regions; any of them answers {@link Rollout}.
      * What the verbs do is up to the rollout watcher.
      *
      * @param verb {@code status}, {@code hold}, {@code resume}, {@code release} or {@code abort}, or what else the
@@ -160,7 +160,7 @@ public sealed interface GatewayMessage {
      * {@link Assigned}, or {@link AssignmentChanges} if the leader knows what the client was told; after 30 s also
      * without a change. A newer request for the same node ends an older one.
      *
-     * @param sinceIndex index of the client's last answer; 0 = answer at once, with everything
+     * @param sinceIndex index of the client's last response; 0 = answer at once, with everything
      */
     record Watch(long requestId, String nodeId, long sinceIndex) implements Ask {
         /** Refuses null. */
@@ -327,8 +327,8 @@ public sealed interface GatewayMessage {
     /** Nothing changed. */
     record Refused(long requestId, Refusal refusal) implements Answer {
         /** A refusal of which only the message is known. */
-        public Refused(long requestId, String sentence) {
-            this(requestId, Refusal.ofMessage(sentence));
+        public Refused(long requestId, String message) {
+            this(requestId, Refusal.ofMessage(message));
         }
 
         /** The message of the refusal. */
@@ -375,7 +375,7 @@ public sealed interface GatewayMessage {
     /**
      * A rollout, after a command.
      *
-     * @param problem what was not done, one sentence; empty if all was
+     * @param problem what was not done, a message; empty if all was
      */
     record Rollout(long requestId, String problem, RolloutReport report) implements Answer {}
 
@@ -393,7 +393,7 @@ public sealed interface GatewayMessage {
      * that takes over a port, core, device or volume is missing until the client has reported the end of the one
      * before.
      *
-     * @param index index of the last log entry that the answer contains
+     * @param index index of the last log entry that the response contains
      */
     record Assigned(long requestId, long index, List<Assignment> assignments) implements Answer {
         /** Takes an ordered copy. */
@@ -403,11 +403,12 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * What has changed on a node since an earlier answer to its client. The client stops the allocations that have
+     * What has changed on a node since an earlier response to its client. The client stops the allocations that have
      * ended, if it still runs them.
      *
-     * @param index index of the last log entry that the answer contains
-     * @param sinceIndex index of that earlier answer; a client that has seen another one last requests everything again
+     * @param index index of the last log entry that the response contains
+     * @param sinceIndex index of that earlier response; a client that has seen another one last requests everything
+     *     again
      * @param assignments new ones, and those in another version
      */
     record AssignmentChanges(
@@ -566,7 +567,7 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * The answer to {@link ReadAllocationStates}.
+     * The response to {@link ReadAllocationStates}.
      *
      * @param stoppedIds allocations that were stopped, and whose end the node has yet to report
      * @param isRegionNew whether the region has never had a job, so that a snapshot may still be restored into it

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Requests on their way to the leader of one region. Each is answered exactly once. It is sent again only if a server
- * has answered that it did not take it, so it is never carried out twice. If a link ends before the answer, the answer
- * is {@code Unknown}. Owned by one thread, which delivers the {@link LinkEvent}s.
+ * has answered that it did not take it, so it is never carried out twice. If a link ends before the response, the
+ * response is {@code Unknown}. Owned by one thread, which delivers the {@link LinkEvent}s.
  */
 public final class LeaderRequests {
     private static final long RETRY_MS = 20;
 
     private final Route route;
-    private final Patience patience;
+    private final Patience timeouts;
     private final LongSupplier clockMs;
     /** By server, the newest last: for a moment there may be two, of which either can end first. */
     private final Map<Integer, List<Link>> links = new TreeMap<>();
@@ -44,11 +44,11 @@ public final class LeaderRequests {
     /** How this process reaches the leader. */
     public interface Route {
         /** Handles the request if this process leads; false if it does not. */
-        default boolean handle(Ask ask, Consumer<Answer> answered) {
+        default boolean handle(Ask request, Consumer<Answer> onResponse) {
             return false;
         }
 
-        /** The server that leads, -1 if unknown; by default the one that was {@code learned} from answers. */
+        /** The server that leads, -1 if unknown; by default the one that was {@code learned} from responses. */
         default int leaderId(int learned) {
             return learned;
         }
@@ -61,12 +61,12 @@ public final class LeaderRequests {
             return false;
         }
 
-        /** Whether this process is a server itself; those of the first release take requests of clients only. */
+        /** Whether this process is a server itself; servers of release e3bee49 take requests of clients only. */
         default boolean isServer() {
             return false;
         }
 
-        /** The answer to a request that found no leader in time. */
+        /** The response to a request that found no leader in time. */
         default Answer unreachable(long requestId) {
             return new GatewayMessage.Busy(requestId);
         }
@@ -76,7 +76,8 @@ public final class LeaderRequests {
      * How long requests may take; {@link #WITHOUT_LIMIT} for no limit.
      *
      * @param leaderMs time to find a leader that takes the request
-     * @param answerMs time until the answer of that leader, both from the beginning; afterwards the outcome is unknown
+     * @param answerMs time until the response of that leader, both from the beginning; afterwards the outcome is
+     *     unknown
      * @param isBusyRetried whether a request is sent again if the leader is busy
      */
     public record Patience(long leaderMs, long answerMs, boolean isBusyRetried) {
@@ -86,32 +87,32 @@ public final class LeaderRequests {
 
     /** A request in progress. */
     private static final class Pending {
-        private final Ask ask;
-        private final Consumer<Answer> answered;
+        private final Ask request;
+        private final Consumer<Answer> onResponse;
         private final long startMs;
         private long notBeforeMs;
         private @Nullable Link link;
 
-        private Pending(Ask ask, Consumer<Answer> answered, long startMs) {
-            this.ask = ask;
-            this.answered = answered;
+        private Pending(Ask request, Consumer<Answer> onResponse, long startMs) {
+            this.request = request;
+            this.onResponse = onResponse;
             this.startMs = startMs;
         }
     }
 
     /** No requests; {@code clockMs} is monotonic. */
-    public LeaderRequests(Route route, Patience patience, LongSupplier clockMs) {
+    public LeaderRequests(Route route, Patience timeouts, LongSupplier clockMs) {
         this.route = route;
-        this.patience = patience;
+        this.timeouts = timeouts;
         this.clockMs = clockMs;
     }
 
     /** Sends the request in the next {@link #doWork}. Its id must be unique among those in progress. */
-    public void ask(Ask ask, Consumer<Answer> answered) {
-        fresh.addLast(new Pending(ask, answered, clockMs.getAsLong()));
+    public void ask(Ask request, Consumer<Answer> onResponse) {
+        fresh.addLast(new Pending(request, onResponse, clockMs.getAsLong()));
     }
 
-    /** The number of requests without an answer. */
+    /** The number of requests without a response. */
     public int unansweredCount() {
         return fresh.size() + delayed.size() + sent.size();
     }
@@ -145,63 +146,63 @@ public final class LeaderRequests {
     /** Requests are ordered by id and have the same time-out, so the first expires first. */
     private int giveUp(long nowMs) {
         int givenUpCount = 0;
-        while (!sent.isEmpty() && nowMs - sent.firstEntry().getValue().startMs >= patience.answerMs()) {
-            Pending one = sent.pollFirstEntry().getValue();
-            String server = one.link == null
+        while (!sent.isEmpty() && nowMs - sent.firstEntry().getValue().startMs >= timeouts.answerMs()) {
+            Pending request = sent.pollFirstEntry().getValue();
+            String server = request.link == null
                     ? "the server"
-                    : "server " + one.link.peer().memberId();
-            one.answered.accept(new GatewayMessage.Unknown(
-                    one.ask.requestId(),
-                    server + " did not answer within " + patience.answerMs() + " ms: look, and ask again"));
+                    : "server " + request.link.peer().memberId();
+            request.onResponse.accept(new GatewayMessage.Unknown(
+                    request.request.requestId(),
+                    server + " did not answer within " + timeouts.answerMs() + " ms: look, and ask again"));
             givenUpCount++;
         }
         return givenUpCount;
     }
 
-    private int sendOrDelay(Pending one, long nowMs) {
-        if (send(one)) {
+    private int sendOrDelay(Pending request, long nowMs) {
+        if (send(request)) {
             return 1;
         }
-        delay(one, nowMs, route.unreachable(one.ask.requestId()));
+        delay(request, nowMs, route.unreachable(request.request.requestId()));
         return 0;
     }
 
-    private void delay(Pending one, long nowMs, Answer last) {
-        if (nowMs - one.startMs >= patience.leaderMs()) {
-            one.answered.accept(last);
+    private void delay(Pending request, long nowMs, Answer last) {
+        if (nowMs - request.startMs >= timeouts.leaderMs()) {
+            request.onResponse.accept(last);
             return;
         }
-        one.notBeforeMs = nowMs + RETRY_MS;
-        delayed.addLast(one);
+        request.notBeforeMs = nowMs + RETRY_MS;
+        delayed.addLast(request);
     }
 
-    private boolean send(Pending one) {
-        if (route.handle(one.ask, answer -> accept(one, answer))) {
+    private boolean send(Pending request) {
+        if (route.handle(request.request, response -> accept(request, response))) {
             return true;
         }
         Link link = leader();
         if (link == null) {
             return false;
         }
-        int lengthBytes = codec.encode(knownTo(link, one.ask), scratch, 0);
-        Refusal refusal = refusal(link, one.ask, lengthBytes);
+        int lengthBytes = codec.encode(knownTo(link, request.request), scratch, 0);
+        Refusal refusal = refusal(link, request.request, lengthBytes);
         if (refusal != null) {
-            one.answered.accept(new GatewayMessage.Refused(one.ask.requestId(), refusal));
+            request.onResponse.accept(new GatewayMessage.Refused(request.request.requestId(), refusal));
             return true;
         }
         if (link.offer(scratch, 0, lengthBytes) != OfferVerdict.SENT) {
             return false;
         }
-        one.link = link;
-        sent.put(one.ask.requestId(), one);
+        request.link = link;
+        sent.put(request.request.requestId(), request);
         return true;
     }
 
-    private @Nullable Refusal refusal(Link link, Ask ask, int lengthBytes) {
+    private @Nullable Refusal refusal(Link link, Ask request, int lengthBytes) {
         if (route.isServer() && link.peerVersion() == 0) {
             return Refusal.of(RefusalCode.LEADER_TOO_OLD, link.peer().memberId());
         }
-        if (ask instanceof GatewayMessage.FindServers && link.peerVersion() == 0) {
+        if (request instanceof GatewayMessage.FindServers && link.peerVersion() == 0) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "does not name the others");
         }
         return lengthBytes <= link.frameMaxBytes()
@@ -224,16 +225,16 @@ public final class LeaderRequests {
         return ofServer.get(ofServer.size() - 1);
     }
 
-    /** The request in a form that the server knows: those of the first release close the link on a {@code Renew}. */
-    private static Ask knownTo(Link link, Ask ask) {
-        return ask instanceof GatewayMessage.Renew renew && link.peerVersion() == 0
+    /** The request in a form that the server knows: servers of release e3bee49 close the link on a {@code Renew}. */
+    private static Ask knownTo(Link link, Ask request) {
+        return request instanceof GatewayMessage.Renew renew && link.peerVersion() == 0
                 ? new GatewayMessage.Beat(renew.requestId(), renew.nodeIds())
-                : ask;
+                : request;
     }
 
     /** Sends delayed requests again in the next {@link #doWork}: another server leads. */
     public void onNewLeader() {
-        delayed.forEach(one -> one.notBeforeMs = 0);
+        delayed.forEach(request -> request.notBeforeMs = 0);
     }
 
     void onUp(int memberId, Link link) {
@@ -241,30 +242,30 @@ public final class LeaderRequests {
         onNewLeader();
     }
 
-    void onAnswer(Answer answer) {
-        Pending one = sent.remove(answer.requestId());
-        if (one != null) { // Otherwise it was answered when its link ended or its time-out expired.
-            Link link = one.link;
-            one.link = null;
-            if (answer instanceof GatewayMessage.NotLeader other) {
+    void onResponse(Answer response) {
+        Pending request = sent.remove(response.requestId());
+        if (request != null) { // Otherwise it was answered when its link ended or its time-out expired.
+            Link link = request.link;
+            request.link = null;
+            if (response instanceof GatewayMessage.NotLeader other) {
                 learnedLeaderId = other.leaderId();
-            } else if (answer instanceof GatewayMessage.Servers servers) {
+            } else if (response instanceof GatewayMessage.Servers servers) {
                 learnedLeaderId = servers.leaderId();
-            } else if (link != null && !(answer instanceof GatewayMessage.Busy)) {
+            } else if (link != null && !(response instanceof GatewayMessage.Busy)) {
                 learnedLeaderId = (int) link.peer().memberId();
             }
-            accept(one, answer);
+            accept(request, response);
         }
     }
 
     /** Answers the request, or lets it wait for another attempt if no server has taken it. */
-    private void accept(Pending one, Answer answer) {
-        if (answer instanceof GatewayMessage.NotLeader) {
-            delay(one, clockMs.getAsLong(), route.unreachable(one.ask.requestId()));
-        } else if (answer instanceof GatewayMessage.Busy && patience.isBusyRetried()) {
-            delay(one, clockMs.getAsLong(), answer);
+    private void accept(Pending request, Answer response) {
+        if (response instanceof GatewayMessage.NotLeader) {
+            delay(request, clockMs.getAsLong(), route.unreachable(request.request.requestId()));
+        } else if (response instanceof GatewayMessage.Busy && timeouts.isBusyRetried()) {
+            delay(request, clockMs.getAsLong(), response);
         } else {
-            one.answered.accept(answer);
+            request.onResponse.accept(response);
         }
     }
 
@@ -272,15 +273,15 @@ public final class LeaderRequests {
         links.computeIfPresent(memberId, (unused, all) -> all.remove(link) && all.isEmpty() ? null : all);
         List<Pending> lost = new ArrayList<>();
         for (Iterator<Pending> each = sent.values().iterator(); each.hasNext(); ) {
-            Pending one = each.next();
-            if (one.link == link) {
+            Pending request = each.next();
+            if (request.link == link) {
                 each.remove();
-                lost.add(one);
+                lost.add(request);
             }
         }
-        for (Pending one : lost) {
-            one.answered.accept(new GatewayMessage.Unknown(
-                    one.ask.requestId(), "the link to server " + memberId + " ended before it answered"));
+        for (Pending request : lost) {
+            request.onResponse.accept(new GatewayMessage.Unknown(
+                    request.request.requestId(), "the link to server " + memberId + " ended before it answered"));
         }
     }
 }

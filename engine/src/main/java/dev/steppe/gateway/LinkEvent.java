@@ -20,7 +20,7 @@ public sealed interface LinkEvent {
     record Answered(Answer answer) implements LinkEvent {
         @Override
         public void deliver(LeaderRequests requests) {
-            requests.onAnswer(answer);
+            requests.onResponse(answer);
         }
     }
 

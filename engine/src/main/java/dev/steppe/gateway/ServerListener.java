@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 
 /**
- * Listens to the links to one server, decodes its answers and passes them to the owner of the {@link LeaderRequests}.
+ * Listens to the links to one server, decodes its responses and passes them to the owner of the {@link LeaderRequests}.
  * Called on the transport's thread.
  */
 public final class ServerListener implements LinkListener {
@@ -34,17 +34,17 @@ public final class ServerListener implements LinkListener {
     @Override
     public boolean onFrame(Link link, DirectBuffer buffer, int offset, int length) {
         try {
-            if (codec.decode(buffer, offset, length) instanceof Answer answer) {
-                send(link, new LinkEvent.Answered(answer));
+            if (codec.decode(buffer, offset, length) instanceof Answer response) {
+                send(link, new LinkEvent.Answered(response));
             } else {
                 link.close();
             }
         } catch (MalformedBytes malformed) {
             OptionalLong requestId = GatewayCodec.requestIdOf(buffer, offset, length);
             if (malformed.isUnsupported() && requestId.isPresent()) {
-                String sentence = "server " + memberId + " answered in a way that this older build does not know:"
+                String message = "server " + memberId + " answered in a way that this older build does not know:"
                         + " upgrade this client, and look before you ask again";
-                send(link, new LinkEvent.Answered(new GatewayMessage.Unknown(requestId.getAsLong(), sentence)));
+                send(link, new LinkEvent.Answered(new GatewayMessage.Unknown(requestId.getAsLong(), message)));
             } else {
                 link.close(); // Not a message of this protocol.
             }
@@ -66,7 +66,7 @@ public final class ServerListener implements LinkListener {
     }
 
     @Override
-    public void onRefused(String address, String sentence) {
+    public void onRefused(String address, String message) {
         // The transport dials again; requests without a link wait.
     }
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface VariableReader {
     /** For programs without variables: refuses every request. */
-    VariableReader NONE =
-            (asked, answered) -> answered.accept(new Refused(asked.requestId(), "this server has no variables"));
+    VariableReader NONE = (request, onResponse) ->
+            onResponse.accept(new Refused(request.requestId(), "this server has no variables"));
 
     /**
      * Whose variables are wanted.
@@ -38,10 +38,10 @@ public interface VariableReader {
     }
 
     /**
-     * Finds the variables. Called on the leader agent, so it must not wait; {@code answered} is called once, by any
+     * Finds the variables. Called on the leader agent, so it must not wait; {@code onResponse} is called once, by any
      * thread, with {@link GatewayMessage.Variables} or {@link Refused}.
      */
-    void read(Asked asked, Consumer<Answer> answered);
+    void read(Asked request, Consumer<Answer> onResponse);
 
     /**
      * The keys of the table whose values {@link #read} looks for: clients learn of their changes. By default none.

@@ -215,7 +215,7 @@ final class JsonFields {
             if (parser.nextToken() != null) {
                 throw new IllegalArgumentException("text follows its JSON object");
             }
-        } catch (Exception malformed) { // Whatever the parser throws, apply must have an answer.
+        } catch (Exception malformed) { // Whatever the parser throws, apply must have a response.
             throw new IllegalArgumentException("it is no JSON object", malformed);
         }
         return children;

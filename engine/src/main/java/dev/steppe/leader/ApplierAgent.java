@@ -52,8 +52,8 @@ final class ApplierAgent implements WakeableAgent {
     private long term;
     private long nextTicket = 1;
 
-    /** An answer that was not delivered yet, because the planner's mailbox was full. */
-    private record Undelivered(PlanSubmitted submitted, PlanAnswer answer) {}
+    /** A response that was not delivered yet, because the planner's mailbox was full. */
+    private record Undelivered(PlanSubmitted submitted, PlanAnswer response) {}
 
     /**
      * An applier that leads in no term yet.
@@ -90,7 +90,7 @@ final class ApplierAgent implements WakeableAgent {
         return "applier";
     }
 
-    /** A queue for the plans of one more planner, which receives the answers. Call it before the agent runs. */
+    /** A queue for the plans of one more planner, which receives the responses. Call it before the agent runs. */
     Mailbox<PlanSubmitted> newPlanQueue() {
         Mailbox<PlanSubmitted> queue = new Mailbox<>(PlannerAgent.LEASES_MAX, signal);
         planQueues.add(queue);
@@ -116,7 +116,7 @@ final class ApplierAgent implements WakeableAgent {
         applier.observe(published.get());
         int workCount = inbox.drain(delivery, DRAIN_MAX) + takePlans();
         applier.flush();
-        return workCount + proposals.doWork() + deliverAnswers();
+        return workCount + proposals.doWork() + deliverResponses();
     }
 
     /** Takes a plan of each planner in turn, until none has one or the applier is at its limit. */
@@ -144,13 +144,14 @@ final class ApplierAgent implements WakeableAgent {
         watch.reached(ServerWatch.Station.VERIFIED, submitted.plan().job());
     }
 
-    private int deliverAnswers() {
+    private int deliverResponses() {
         int deliveredCount = 0;
         while (!undelivered.isEmpty()) {
             Undelivered first = undelivered.getFirst();
             PlanSubmitted submitted = first.submitted();
-            PlannerMessage answer = new PlannerMessage.PlanAnswered(submitted.plan(), submitted.term(), first.answer());
-            if (!submitted.planner().post(answer)) {
+            PlannerMessage response =
+                    new PlannerMessage.PlanResponse(submitted.plan(), submitted.term(), first.response());
+            if (!submitted.planner().post(response)) {
                 break;
             }
             undelivered.removeFirst();
@@ -189,11 +190,11 @@ final class ApplierAgent implements WakeableAgent {
         }
 
         @Override
-        public void answer(long ticket, PlanAnswer answer) {
+        public void answer(long ticket, PlanAnswer response) {
             PlanSubmitted submitted = open.remove(ticket);
             if (submitted != null) {
-                watch.answered(submitted.plan().job(), answer);
-                undelivered.add(new Undelivered(submitted, answer));
+                watch.answered(submitted.plan().job(), response);
+                undelivered.add(new Undelivered(submitted, response));
             }
         }
     }

@@ -8,7 +8,7 @@ sealed interface ApplierMessage permits ApplierMessage.PlanSubmitted, ApplierMes
     void deliver(ApplierAgent applier);
 
     /**
-     * From a planner: a plan of {@code term}, to be answered with {@link PlannerMessage.PlanAnswered}. Plans have a
+     * From a planner: a plan of {@code term}, to be answered with {@link PlannerMessage.PlanResponse}. Plans have a
      * mailbox of their own, in which they wait while the applier is at its limit.
      */
     record PlanSubmitted(Plan plan, long term, PlannerAgent planner) implements ApplierMessage {

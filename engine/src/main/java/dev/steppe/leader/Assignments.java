@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the clients of nodes should run, read from a view. */
 final class Assignments {
-    /** Most assignments in one answer. */
+    /** Most assignments in one response. */
     private static final int ASSIGNMENTS_MAX = 50_000;
 
     private Assignments() {}

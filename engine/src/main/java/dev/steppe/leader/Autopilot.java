@@ -54,7 +54,8 @@ final class Autopilot {
         // One at a time: the number of voters is known only after the change.
         if (gone != null && !isRemoving) {
             isRemoving = true;
-            group.change(new ChangeMembers(0, MemberChange.REMOVE, gone.memberId()), answer -> removed(gone, answer));
+            group.change(
+                    new ChangeMembers(0, MemberChange.REMOVE, gone.memberId()), response -> removed(gone, response));
         }
         return 1;
     }
@@ -78,15 +79,15 @@ final class Autopilot {
         }
     }
 
-    private void removed(MemberState gone, Answer answer) {
+    private void removed(MemberState gone, Answer response) {
         isRemoving = false;
         String server = "server " + gone.memberId() + " at " + gone.address();
-        if (answer instanceof GatewayMessage.Accepted) {
+        if (response instanceof GatewayMessage.Accepted) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     server + " was silent for " + DeadServers.GONE_MS / 60_000
                             + " minutes and is no member of the region any more");
-        } else if (answer instanceof GatewayMessage.Refused refused) {
+        } else if (response instanceof GatewayMessage.Refused refused) {
             LOG.log(System.Logger.Level.WARNING, server + " is gone and could not be removed: " + refused.sentence());
         }
     }

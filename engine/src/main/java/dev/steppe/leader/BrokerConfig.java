@@ -4,7 +4,7 @@ package dev.steppe.leader;
  * Times and limits of the broker; see {@code engine/docs/reference/evaluations.md}, Leases.
  *
  * @param leaseMs how long a planner may hold a lease without extending it; 1 and up
- * @param deliveriesMax after this many deliveries without an answer the evaluation fails; 1 and up
+ * @param deliveriesMax after this many deliveries without a response the evaluation fails; 1 and up
  * @param firstRedeliveryMs delay before the second delivery
  * @param redeliveryStepMs delay before delivery n + 1 for n at least 2: (n - 1) times this
  * @param followUpAfterMs shortest delay of the follow-up of a failed evaluation
@@ -36,7 +36,7 @@ public record BrokerConfig(
         }
     }
 
-    /** Delay after delivery number {@code deliveryCount} (1 and up) ended without an answer. */
+    /** Delay after delivery number {@code deliveryCount} (1 and up) ended without a response. */
     long redeliveryAfterMs(int deliveryCount) {
         return deliveryCount < 2 ? firstRedeliveryMs : (deliveryCount - 1) * redeliveryStepMs;
     }

@@ -7,7 +7,7 @@ import dev.steppe.model.placement.Evaluation;
 public interface BrokerOutput {
     /**
      * Propose this conclusion; requested again after a lease's time unless the evaluation's row has changed by then.
-     * CANCELED: another evaluation of the job covers this one. FAILED: too many deliveries without an answer.
+     * CANCELED: another evaluation of the job covers this one. FAILED: too many deliveries without a response.
      */
     void conclude(Evaluation evaluation, Evaluation.Status status);
 

@@ -66,7 +66,7 @@ final class DeploymentRules {
     }
 
     /** Whether unhealthy allocations of the group are replaced, and do not fail the deployment at once. */
-    static boolean isPatient(Deployment deployment, GroupState group) {
+    static boolean replacesUnhealthy(Deployment deployment, GroupState group) {
         return group.progressDeadlineMs() > 0 || isPromised(deployment);
     }
 

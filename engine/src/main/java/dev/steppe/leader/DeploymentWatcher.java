@@ -200,7 +200,7 @@ public final class DeploymentWatcher {
         // A completed allocation of such a job has done its work.
         boolean isRun = version != null && version.spec().type().runsToCompletion();
         for (GroupState group : deployment.groups()) {
-            if (group.unhealthyCount() == 0 || !DeploymentRules.isPatient(deployment, group)) {
+            if (group.unhealthyCount() == 0 || !DeploymentRules.replacesUnhealthy(deployment, group)) {
                 continue;
             }
             for (Allocation row : current.allocationsOfJob(job)) {

@@ -65,7 +65,7 @@ final class DrainRound {
 
     /** Takes the allocations of a draining node that need not wait for those of other nodes. */
     void visit(NodeRow node) {
-        Drain drain = node.drains().current(); // None if a server of the first release set the node to draining.
+        Drain drain = node.drains().current(); // None if a server of release e3bee49 set the node to draining.
         boolean isForced = drain != null && drain.forceTimeMs() <= nowMs;
         if (drain != null && !isForced) {
             nextForceMs = Math.min(nextForceMs, drain.forceTimeMs());

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The open evaluations of a region, and the order in which planners get them. Owned by the leader agent.
  *
- * <p>Three things always hold. At most one evaluation of a job is leased at a time: the next one follows only after an
- * answer in the log, or after the lease has expired. If several evaluations of a job wait, the one with the highest
+ * <p>Three things always hold. At most one evaluation of a job is leased at a time: the next one follows only after a
+ * response in the log, or after the lease has expired. If several evaluations of a job wait, the one with the highest
  * priority, and among equals the newest, comes next and the others are cancelled, because each evaluation covers the
  * whole job. A blocked evaluation is leased only when the {@link JobQueue} wakes it.
  *
@@ -116,7 +116,7 @@ public final class EvalBroker {
      *
      * @param failedUnder the claims of the planner's last attempt; null if it submitted placements
      */
-    public boolean answer(Conclusion conclusion, long token, @Nullable Claims failedUnder, long nowMs) {
+    public boolean response(Conclusion conclusion, long token, @Nullable Claims failedUnder, long nowMs) {
         TrackedEvaluation leased = leased(conclusion.evalId(), token);
         if (leased == null) {
             return false;
@@ -158,7 +158,7 @@ public final class EvalBroker {
     }
 
     /**
-     * Returns an evaluation without an answer: it is leased again later. False if {@code token} no longer holds the
+     * Returns an evaluation without a response: it is leased again later. False if {@code token} no longer holds the
      * lease.
      */
     public boolean nack(long evalId, long token, long nowMs) {
@@ -311,10 +311,10 @@ public final class EvalBroker {
         }
     }
 
-    /** Cancels the blocked evaluation of the job if {@code answer} covers it too. */
-    private void cancelBlocked(JobEvaluations job, Evaluation answer, long nowMs) {
+    /** Cancels the blocked evaluation of the job if {@code response} covers it too. */
+    private void cancelBlocked(JobEvaluations job, Evaluation response, long nowMs) {
         TrackedEvaluation tracked = job.blocked;
-        if (tracked != null && tracked.row.snapshotIndex() <= answer.snapshotIndex()) {
+        if (tracked != null && tracked.row.snapshotIndex() <= response.snapshotIndex()) {
             remove(tracked, job);
             unblock(job, tracked);
             request(tracked, Status.CANCELED, nowMs);

@@ -93,7 +93,7 @@ public final class FederationTasks {
     private long backOffMs = RESTART_MIN_MS;
     private long restartMs = Long.MAX_VALUE;
 
-    private record Submission(long requestId, Consumer<Answer> answered) {}
+    private record Submission(long requestId, Consumer<Answer> onResponse) {}
 
     /** Needs {@link #connect} before use; the leader agent owns every argument. */
     FederationTasks(
@@ -150,20 +150,20 @@ public final class FederationTasks {
         execute();
     }
 
-    void submit(long requestId, FederationState.Submission submission, Consumer<Answer> answered) {
+    void submit(long requestId, FederationState.Submission submission, Consumer<Answer> onResponse) {
         long token = nextToken++;
-        submissions.put(token, new Submission(requestId, answered));
+        submissions.put(token, new Submission(requestId, onResponse));
         state.submit(token, submission, output);
         execute();
     }
 
-    void command(GatewayMessage.CommandRollout request, Consumer<Answer> answered) {
+    void command(GatewayMessage.CommandRollout request, Consumer<Answer> onResponse) {
         if (watcher != null && !watcher.takesCommands()) {
-            answered.accept(new Refused(request.requestId(), Refusal.of(RefusalCode.WATCHER_TAKES_NO_COMMANDS)));
+            onResponse.accept(new Refused(request.requestId(), Refusal.of(RefusalCode.WATCHER_TAKES_NO_COMMANDS)));
             return;
         }
         long token = nextToken++;
-        submissions.put(token, new Submission(request.requestId(), answered));
+        submissions.put(token, new Submission(request.requestId(), onResponse));
         state.command(token, request.job(), request.verb(), request.arguments(), output);
         execute();
     }
@@ -185,9 +185,9 @@ public final class FederationTasks {
         if (message instanceof RegionMessage.CommandRequest request) {
             Refusal refusal = refusal(request.command());
             if (refusal != null) {
-                RegionMessage answer =
-                        new RegionMessage.CommandAnswer(request.id(), VerbOutcome.REFUSED, null, refusal.message());
-                execute(new Effect.Send(peer.region(), memberId, answer));
+                RegionMessage response =
+                        new RegionMessage.CommandResponse(request.id(), VerbOutcome.REFUSED, null, refusal.message());
+                execute(new Effect.Send(peer.region(), memberId, response));
                 return;
             }
         }
@@ -241,7 +241,7 @@ public final class FederationTasks {
         WatcherAgent.Failure failure = agent.failure();
         if (failure.count() != failureCount) {
             failureCount = failure.count();
-            fail(failure.sentence());
+            fail(failure.message());
         }
         if (nowMs >= restartMs) {
             restartMs = Long.MAX_VALUE;
@@ -257,12 +257,12 @@ public final class FederationTasks {
     }
 
     /** The watcher cannot go on: it is started again after a while. */
-    private void fail(String sentence) {
+    private void fail(String message) {
         long nowMs = raft.logTimeMs();
         backOffMs = nowMs - failedMs > SOUND_MS ? RESTART_MIN_MS : Math.min(RESTART_MAX_MS, 2 * backOffMs);
         failedMs = nowMs;
         restartMs = nowMs + backOffMs;
-        state.watcherFailed(sentence + "; it is started again within " + (backOffMs + 999) / 1_000 + " s", output);
+        state.watcherFailed(message + "; it is started again within " + (backOffMs + 999) / 1_000 + " s", output);
     }
 
     /** Why no rollout watcher runs here; empty if one does. Any thread. */
@@ -271,8 +271,8 @@ public final class FederationTasks {
     }
 
     /**
-     * Request and answer pairs exchanged with a region before the rollout was run; 0 unless this server registered it.
-     * Any thread.
+     * Request and response pairs exchanged with a region before the rollout was run; 0 unless this server registered
+     * it. Any thread.
      */
     public int registrationPairs(String rolloutId, String inRegion) {
         SortedMap<String, Integer> pairs = registrations.get(rolloutId);
@@ -310,11 +310,11 @@ public final class FederationTasks {
             proposals.propose(propose.command(), new OutcomeForwarder(propose.token()));
         } else if (effect instanceof Effect.Registered registered) {
             storeRegistration(registered);
-            answer(
+            respond(
                     registered.clientToken(),
                     submission -> new Accepted(submission.requestId(), 0, registered.version()));
         } else if (effect instanceof Effect.Reported reported) {
-            answer(
+            respond(
                     reported.clientToken(),
                     submission -> reported.report() == null
                             ? new Refused(
@@ -322,19 +322,19 @@ public final class FederationTasks {
                             : new GatewayMessage.Rollout(
                                     submission.requestId(), reported.refusal(), reported.report()));
         } else if (effect instanceof Effect.Refused refused) {
-            answer(
+            respond(
                     refused.clientToken(),
                     submission -> new Refused(
-                            submission.requestId(), Refusal.of(RefusalCode.ROLLOUT_REFUSED, refused.sentence())));
+                            submission.requestId(), Refusal.of(RefusalCode.ROLLOUT_REFUSED, refused.message())));
         } else if (effect instanceof Effect.Unknown unknown) {
-            answer(unknown.clientToken(), submission -> new Unknown(submission.requestId(), unknown.sentence()));
+            respond(unknown.clientToken(), submission -> new Unknown(submission.requestId(), unknown.message()));
         }
     }
 
-    private void answer(long clientToken, Function<Submission, Answer> answer) {
+    private void respond(long clientToken, Function<Submission, Answer> response) {
         Submission submission = submissions.remove(clientToken);
         if (submission != null) {
-            submission.answered().accept(answer.apply(submission));
+            submission.onResponse().accept(response.apply(submission));
         }
     }
 

@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers requests about the Raft group: linearizable reads, the members, and their changes. A change that is refused
- * for now is requested again until {@link #PATIENCE_MS} has passed. Owned by the leader agent; only used while this
+ * for now is requested again until {@link #TIMEOUT_MS} has passed. Owned by the leader agent; only used while this
  * server leads.
  */
 final class GroupRequests {
-    private static final long PATIENCE_MS = 10_000;
+    private static final long TIMEOUT_MS = 10_000;
     private static final long RETRY_MS = 50;
     private static final int OPEN_MAX = 4_096;
     private static final int NOBODY = -1;
@@ -46,15 +46,15 @@ final class GroupRequests {
     private final ArrayDeque<Change> delayed = new ArrayDeque<>();
     private int openCount;
 
-    /** {@code inbox} of the owner needs capacity for 4,096 answers besides all others. */
+    /** {@code inbox} of the owner needs capacity for 4,096 responses besides all others. */
     GroupRequests(RaftServer<CommandOutcome> raft, Mailbox<? super LeaderMessage.GroupAnswer> inbox) {
         this.raft = raft;
         this.inbox = inbox;
     }
 
     /** Answers with the index of a view that has everything that is committed now. */
-    void read(long requestId, Consumer<Answer> answered) {
-        Consumer<Answer> open = opened(answered);
+    void read(long requestId, Consumer<Answer> onResponse) {
+        Consumer<Answer> open = opened(onResponse);
         ProposeVerdict verdict = openCount > OPEN_MAX
                 ? ProposeVerdict.BACK_PRESSURED
                 : raft.read(new ReadListener() {
@@ -74,17 +74,17 @@ final class GroupRequests {
         }
     }
 
-    private Consumer<Answer> opened(Consumer<Answer> answered) {
+    private Consumer<Answer> opened(Consumer<Answer> onResponse) {
         openCount++;
-        return answer -> {
+        return response -> {
             openCount--;
-            answered.accept(answer);
+            onResponse.accept(response);
         };
     }
 
-    /** The answer is given on the owner, like all others. */
-    private void post(Consumer<Answer> answered, Answer answer) {
-        if (!inbox.offer(new LeaderMessage.GroupAnswer(answered, answer))) {
+    /** The response is given on the owner, like all others. */
+    private void post(Consumer<Answer> onResponse, Answer response) {
+        if (!inbox.offer(new LeaderMessage.GroupAnswer(onResponse, response))) {
             throw Invariant.broken(
                     "the mailbox is full, an answer is lost: messages, capacity",
                     inbox.waitingCount(),
@@ -102,7 +102,7 @@ final class GroupRequests {
             int id = server.memberId();
             boolean isLeader = id == status.memberId();
             FollowerProgress progress = status.progress().followers().stream()
-                    .filter(one -> one.memberId() == id)
+                    .filter(follower -> follower.memberId() == id)
                     .findFirst()
                     .orElse(null);
             long matchIndex = isLeader ? lastIndex : progress == null ? 0 : progress.matchIndex();
@@ -120,30 +120,30 @@ final class GroupRequests {
     }
 
     /** Changes the group by one server, or transfers the leadership. */
-    void change(ChangeMembers ask, Consumer<Answer> answered) {
+    void change(ChangeMembers request, Consumer<Answer> onResponse) {
         RaftStatus status = raft.status();
-        Refusal refusal = refusal(ask, status.group().membership());
+        Refusal refusal = refusal(request, status.group().membership());
         if (refusal != null) {
-            answered.accept(new Refused(ask.requestId(), refusal));
-        } else if (isDone(ask, status)) {
-            answered.accept(new Accepted(ask.requestId(), 0, -1));
+            onResponse.accept(new Refused(request.requestId(), refusal));
+        } else if (isDone(request, status)) {
+            onResponse.accept(new Accepted(request.requestId(), 0, -1));
         } else if (openCount >= OPEN_MAX) {
-            answered.accept(new Busy(ask.requestId()));
+            onResponse.accept(new Busy(request.requestId()));
         } else {
-            new Change(ask, opened(answered), raft.logTimeMs() + PATIENCE_MS).request();
+            new Change(request, opened(onResponse), raft.logTimeMs() + TIMEOUT_MS).request();
         }
     }
 
-    private static @Nullable Refusal refusal(ChangeMembers ask, Membership membership) {
-        int id = ask.memberId();
+    private static @Nullable Refusal refusal(ChangeMembers request, Membership membership) {
+        int id = request.memberId();
         Membership.Server present = membership.find(id);
-        if (ask.change() == MemberChange.ADD) {
-            Refusal invalid = checkAddress(ask);
-            return present == null || invalid != null || isAt(ask, present)
+        if (request.change() == MemberChange.ADD) {
+            Refusal invalid = checkAddress(request);
+            return present == null || invalid != null || isAt(request, present)
                     ? invalid
                     : Refusal.of(RefusalCode.MEMBER_EXISTS, id, present.address());
         }
-        if (ask.change() == MemberChange.LEAD) {
+        if (request.change() == MemberChange.LEAD) {
             return id == 0 || membership.isVoter(id)
                     ? null
                     : Refusal.of(RefusalCode.MEMBER_IS_NO_VOTER, id, membership);
@@ -152,31 +152,31 @@ final class GroupRequests {
             return Refusal.of(RefusalCode.MEMBER_NOT_FOUND, id, membership);
         }
         boolean isLastVoter = membership.isVoter(id) && membership.voterCount() == 1;
-        return isLastVoter && ask.change() != MemberChange.PROMOTE
+        return isLastVoter && request.change() != MemberChange.PROMOTE
                 ? Refusal.of(RefusalCode.MEMBER_IS_ONLY_VOTER, id)
                 : null;
     }
 
-    private static boolean isAt(ChangeMembers ask, Membership.Server present) {
-        return present.host().equals(ask.host()) && present.port() == ask.port();
+    private static boolean isAt(ChangeMembers request, Membership.Server present) {
+        return present.host().equals(request.host()) && present.port() == request.port();
     }
 
     /** What is wrong with the address of a new server; null if nothing is. */
-    private static @Nullable Refusal checkAddress(ChangeMembers ask) {
+    private static @Nullable Refusal checkAddress(ChangeMembers request) {
         try {
-            return new Membership.Server(ask.memberId(), 0, ask.host(), ask.port()).port() == 0
-                    ? Refusal.of(RefusalCode.MEMBER_WITHOUT_PORT, ask.memberId())
+            return new Membership.Server(request.memberId(), 0, request.host(), request.port()).port() == 0
+                    ? Refusal.of(RefusalCode.MEMBER_WITHOUT_PORT, request.memberId())
                     : null;
         } catch (IllegalArgumentException e) {
-            return Refusal.of(RefusalCode.MEMBER_INVALID, ask.memberId(), String.valueOf(e.getMessage()));
+            return Refusal.of(RefusalCode.MEMBER_INVALID, request.memberId(), String.valueOf(e.getMessage()));
         }
     }
 
     /** Whether the group is already as requested, such as after an attempt whose outcome was unknown. */
-    private static boolean isDone(ChangeMembers ask, RaftStatus status) {
+    private static boolean isDone(ChangeMembers request, RaftStatus status) {
         Membership membership = status.group().membership();
-        int id = ask.memberId();
-        return switch (ask.change()) {
+        int id = request.memberId();
+        return switch (request.change()) {
             case ADD -> membership.find(id) != null;
             case PROMOTE -> membership.isVoter(id);
             case DEMOTE -> !membership.isVoter(id);
@@ -199,29 +199,30 @@ final class GroupRequests {
     void follow() {
         while (!delayed.isEmpty()) {
             Change change = delayed.removeFirst();
-            change.answered.accept(new NotLeader(change.ask.requestId(), NOBODY));
+            change.onResponse.accept(new NotLeader(change.request.requestId(), NOBODY));
         }
     }
 
     /** A change in progress. */
     private final class Change implements ChangeListener {
-        private final ChangeMembers ask;
-        private final Consumer<Answer> answered;
+        private final ChangeMembers request;
+        private final Consumer<Answer> onResponse;
         private final long deadlineMs;
         private long notBeforeMs;
 
-        private Change(ChangeMembers ask, Consumer<Answer> answered, long deadlineMs) {
-            this.ask = ask;
-            this.answered = answered;
+        private Change(ChangeMembers request, Consumer<Answer> onResponse, long deadlineMs) {
+            this.request = request;
+            this.onResponse = onResponse;
             this.deadlineMs = deadlineMs;
         }
 
         private void request() {
-            int id = ask.memberId();
-            ProposeVerdict verdict = switch (ask.change()) {
+            int id = request.memberId();
+            ProposeVerdict verdict = switch (request.change()) {
                 case ADD ->
                     raft.changeMembership(
-                            new MembershipChange.AddLearner(new Membership.Server(id, 0, ask.host(), ask.port())),
+                            new MembershipChange.AddLearner(
+                                    new Membership.Server(id, 0, request.host(), request.port())),
                             this);
                 case PROMOTE -> raft.changeMembership(new MembershipChange.Promote(id), this);
                 case DEMOTE -> raft.changeMembership(new MembershipChange.Demote(id), this);
@@ -229,34 +230,34 @@ final class GroupRequests {
                 case LEAD -> raft.transferLeadership(id, this);
             };
             if (verdict != ProposeVerdict.ACCEPTED) {
-                answered.accept(new Busy(ask.requestId()));
+                onResponse.accept(new Busy(request.requestId()));
             }
         }
 
         @Override
         public void onDone() {
-            post(answered, new Accepted(ask.requestId(), 0, -1));
+            post(onResponse, new Accepted(request.requestId(), 0, -1));
         }
 
         @Override
         public void onRefused(String reason) {
-            post(answered, new Refused(ask.requestId(), Refusal.of(RefusalCode.REFUSED_BY_LOG, reason)));
+            post(onResponse, new Refused(request.requestId(), Refusal.of(RefusalCode.REFUSED_BY_LOG, reason)));
         }
 
         @Override
         public void onRefusedForNow(String reason) {
-            post(this::delay, new Refused(ask.requestId(), Refusal.of(RefusalCode.REFUSED_BY_LOG, reason)));
+            post(this::delay, new Refused(request.requestId(), Refusal.of(RefusalCode.REFUSED_BY_LOG, reason)));
         }
 
         @Override
         public void onUnknown(String reason) {
-            post(answered, new Unknown(ask.requestId(), reason));
+            post(onResponse, new Unknown(request.requestId(), reason));
         }
 
         private void delay(Answer refusal) {
             long nowMs = raft.logTimeMs();
             if (nowMs >= deadlineMs) {
-                answered.accept(refusal);
+                onResponse.accept(refusal);
             } else {
                 notBeforeMs = nowMs + RETRY_MS;
                 delayed.addLast(this);

@@ -32,9 +32,9 @@ public record GuardedWatch(ServerWatch watch) implements ServerWatch {
     }
 
     @Override
-    public void answered(JobKey job, PlanAnswer answer) {
+    public void answered(JobKey job, PlanAnswer response) {
         try {
-            watch.answered(job, answer);
+            watch.answered(job, response);
         } catch (Throwable e) {
             CallbackFault.threw(watch, e);
         }

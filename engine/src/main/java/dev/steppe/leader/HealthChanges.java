@@ -19,7 +19,7 @@ import java.util.TreeSet;
 final class HealthChanges {
     private final TreeMap<Long, Change> waiting = new TreeMap<>();
     /** Index of the view on which an evaluation was last proposed, by deployment. */
-    private final TreeMap<Long, Long> askedIndexes = new TreeMap<>();
+    private final TreeMap<Long, Long> requestedIndexes = new TreeMap<>();
 
     /** Only for lookup, never iterated. */
     private final Map<JobKey, Set<Long>> waitingByJob = new HashMap<>();
@@ -43,14 +43,14 @@ final class HealthChanges {
     void forget(long deploymentId) {
         stopWaiting(deploymentId);
         toCheck.remove(deploymentId);
-        askedIndexes.remove(deploymentId);
+        requestedIndexes.remove(deploymentId);
     }
 
     void clear() {
         waiting.clear();
         waitingByJob.clear();
         toCheck.clear();
-        askedIndexes.clear();
+        requestedIndexes.clear();
     }
 
     /** Returns the deployments to evaluate now, by job, and counts them as proposed. */
@@ -73,13 +73,13 @@ final class HealthChanges {
         while (!toCheck.isEmpty()) {
             long id = toCheck.pollFirst();
             Change change = Objects.requireNonNull(waiting.get(id));
-            Answer answer = answer(view, change, askedIndexes.getOrDefault(id, 0L));
+            Response response = answer(view, change, requestedIndexes.getOrDefault(id, 0L));
             visitedCount++;
-            if (answer == Answer.MISSING) {
+            if (response == Response.MISSING) {
                 due.put(change.job(), id);
-                askedIndexes.put(id, view.index());
+                requestedIndexes.put(id, view.index());
             }
-            if (answer != Answer.PENDING) {
+            if (response != Response.PENDING) {
                 stopWaiting(id);
             }
         }
@@ -99,7 +99,7 @@ final class HealthChanges {
         return visitedCount;
     }
 
-    private enum Answer {
+    private enum Response {
         /** An evaluation was planned on the change. */
         GIVEN,
         /** An evaluation will be planned, or was proposed and is not in the view yet. */
@@ -108,20 +108,20 @@ final class HealthChanges {
         MISSING
     }
 
-    private static Answer answer(StateView view, Change change, long askedIndex) {
-        boolean isProposed = askedIndex != 0;
+    private static Response answer(StateView view, Change change, long requestedIndex) {
+        boolean isProposed = requestedIndex != 0;
         boolean isSeen = false;
-        for (Evaluation one : view.evaluationsOfJob(change.job())) {
-            if (one.trigger() == Evaluation.Trigger.DEPLOYMENT_WATCHER) {
-                if (one.status() == Evaluation.Status.PENDING) {
-                    return Answer.PENDING;
+        for (Evaluation evaluation : view.evaluationsOfJob(change.job())) {
+            if (evaluation.trigger() == Evaluation.Trigger.DEPLOYMENT_WATCHER) {
+                if (evaluation.status() == Evaluation.Status.PENDING) {
+                    return Response.PENDING;
                 }
-                if (one.snapshotIndex() >= change.index()) {
-                    return Answer.GIVEN;
+                if (evaluation.snapshotIndex() >= change.index()) {
+                    return Response.GIVEN;
                 }
-                isSeen |= one.createIndex() > askedIndex;
+                isSeen |= evaluation.createIndex() > requestedIndex;
             }
         }
-        return isProposed && !isSeen ? Answer.PENDING : Answer.MISSING;
+        return isProposed && !isSeen ? Response.PENDING : Response.MISSING;
     }
 }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks nodes as down that send no heartbeat, or as disconnected while an allocation on them may still reconnect, and
- * as ready when heartbeats return ({@code engine/docs/operate/nodes.md#heartbeats}). Time is log time. Owned by the leader
- * agent.
+ * as ready when heartbeats return ({@code engine/docs/operate/nodes.md#heartbeats}). Time is log time. Owned by the
+ * leader agent.
  *
  * <p>No node goes down without a lease that ended under this leader: a heartbeat, a registration and the beginning of
  * the leadership each start one.
@@ -216,7 +216,7 @@ public final class HeartbeatMonitor {
         NodeLease lease = byId.get(report.nodeId());
         if (lease != null
                 && lease.status == NodeStatus.DISCONNECTED
-                && report.reports().stream().anyMatch(one -> one.client() == ClientStatus.RUNNING)) {
+                && report.reports().stream().anyMatch(row -> row.client() == ClientStatus.RUNNING)) {
             onHeartbeats(List.of(report.nodeId()), nowMs, proposals);
         }
     }
@@ -342,7 +342,9 @@ public final class HeartbeatMonitor {
         return Math.multiplyHigh(rangeMs << 1, (spreadCount * GOLDEN) >>> 1);
     }
 
-    /** Whether some allocation on the node may still reconnect; see {@code engine/docs/operate/nodes.md}, Heartbeats. */
+    /**
+     * Whether some allocation on the node may still reconnect; see {@code engine/docs/operate/nodes.md}, Heartbeats.
+     */
     private static boolean mayReconnect(StateView view, int ordinal, long nowMs) {
         for (Allocation row : view.liveAllocationsOn(ordinal)) {
             Allocation.Origin origin = row.origin();

@@ -49,7 +49,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final LeaderTasks leaderTasks;
     private final RequestHandler handler;
     private final SettledJobs settled = new SettledJobs();
-    private final SeenAnswers seenAnswers = new SeenAnswers();
+    private final DeferredResponses deferredResponses = new DeferredResponses();
     private final NodeWatches nodeWatches = new NodeWatches();
     private final Authorizer authorizer = new Authorizer();
     private final GroupRequests group;
@@ -131,7 +131,7 @@ public final class LeaderAgent implements WakeableAgent {
     }
 
     private LeaderRequests toLeader() {
-        return new LeaderRequests(new MemberRoute(), members.patience(), members::clockMs);
+        return new LeaderRequests(new MemberRoute(), members.timeout(), members::clockMs);
     }
 
     @Override
@@ -141,7 +141,7 @@ public final class LeaderAgent implements WakeableAgent {
 
     @Override
     public boolean isDormant() {
-        return !leading && toLeader.unansweredCount() == 0 && seenAnswers.isEmpty() && !proposals.isWaiting();
+        return !leading && toLeader.unansweredCount() == 0 && deferredResponses.isEmpty() && !proposals.isWaiting();
     }
 
     @Override
@@ -209,36 +209,36 @@ public final class LeaderAgent implements WakeableAgent {
     }
 
     void onRequest(LeaderMessage.Request request) {
-        Consumer<Answer> answered = request.answered();
+        Consumer<Answer> onResponse = request.answered();
         long requestId = request.ask().requestId();
         if (!leading && !(request.ask() instanceof GatewayMessage.FindServers)) {
-            answered.accept(new GatewayMessage.NotLeader(requestId, leaderId));
+            onResponse.accept(new GatewayMessage.NotLeader(requestId, leaderId));
             return;
         }
         Refusal refusal = authorizer.authorize(request.principal(), request.ask(), published.get());
         if (refusal != null) {
-            answered.accept(new GatewayMessage.Refused(requestId, refusal));
+            onResponse.accept(new GatewayMessage.Refused(requestId, refusal));
         } else if (request.ask() instanceof GatewayMessage.FindServers) {
-            answered.accept(new GatewayMessage.Servers(requestId, leaderId, members.places()));
+            onResponse.accept(new GatewayMessage.Servers(requestId, leaderId, members.places()));
         } else if (request.ask() instanceof GatewayMessage.Watch watch) {
-            nodeWatches.add(watch, answered, seen, raft.logTimeMs());
+            nodeWatches.add(watch, onResponse, seen, raft.logTimeMs());
         } else if (request.ask() instanceof GatewayMessage.WatchVariables watch) {
-            variables.watches().add(watch, answered, seen, raft.logTimeMs());
+            variables.watches().add(watch, onResponse, seen, raft.logTimeMs());
         } else if (request.ask() instanceof GatewayMessage.ReadVariables read) {
             variables.handle(read, request, published.get());
-        } else if (!(request.ask() instanceof GatewayMessage.OfServer ask)) {
+        } else if (!(request.ask() instanceof GatewayMessage.OfServer message)) {
             handler.handle(request, published.get(), levelUpgrade.level());
-        } else if (ask instanceof GatewayMessage.ChangeMembers change) {
-            group.change(change, answered);
-        } else if (ask instanceof GatewayMessage.DeleteEvaluations delete) {
-            handler.delete(delete, term, published.get(), answered);
-        } else if (ask instanceof GatewayMessage.DescribeMembers) {
-            answered.accept(group.members(requestId));
-        } else if (ask instanceof GatewayMessage.Collect) {
+        } else if (message instanceof GatewayMessage.ChangeMembers change) {
+            group.change(change, onResponse);
+        } else if (message instanceof GatewayMessage.DeleteEvaluations delete) {
+            handler.delete(delete, term, published.get(), onResponse);
+        } else if (message instanceof GatewayMessage.DescribeMembers) {
+            onResponse.accept(group.members(requestId));
+        } else if (message instanceof GatewayMessage.Collect) {
             leaderTasks.collect();
-            answered.accept(new GatewayMessage.Accepted(requestId, 0, -1));
+            onResponse.accept(new GatewayMessage.Accepted(requestId, 0, -1));
         } else {
-            group.read(requestId, answered);
+            group.read(requestId, onResponse);
         }
     }
 
@@ -248,8 +248,8 @@ public final class LeaderAgent implements WakeableAgent {
         } else {
             toLeader.ask(
                     request.ask(),
-                    answer -> seenAnswers.add(
-                            answer, request.answered(), published.get().index(), members.clockMs()));
+                    response -> deferredResponses.add(
+                            response, request.answered(), published.get().index(), members.clockMs()));
         }
     }
 
@@ -309,7 +309,7 @@ public final class LeaderAgent implements WakeableAgent {
         return workCount
                 + handler.doWork(levelUpgrade.level())
                 + proposals.doWork()
-                + seenAnswers.doWork(published.get().index(), members.clockMs());
+                + deferredResponses.doWork(published.get().index(), members.clockMs());
     }
 
     /** Requests posted by the drained ones wait for the next duty cycle. */
@@ -364,10 +364,10 @@ public final class LeaderAgent implements WakeableAgent {
     /** To this server while it leads, and to the leader that Raft names otherwise. */
     private final class MemberRoute implements LeaderRequests.Route {
         @Override
-        public boolean handle(Ask ask, Consumer<Answer> answered) {
+        public boolean handle(Ask request, Consumer<Answer> onResponse) {
             boolean isHere = leading;
             if (isHere) {
-                onRequest(new LeaderMessage.Request(ask, Principal.SERVER, answered));
+                onRequest(new LeaderMessage.Request(request, Principal.SERVER, onResponse));
             }
             return isHere;
         }

@@ -145,7 +145,7 @@ final class LeaderTasks {
         return shown;
     }
 
-    /** Periodic jobs that cannot start a child, each with the reason in a sentence. Any thread. */
+    /** Periodic jobs that cannot start a child, each with the reason in a message. Any thread. */
     SortedMap<JobKey, String> skippedJobs() {
         return periodic.skipped();
     }
@@ -272,8 +272,8 @@ final class LeaderTasks {
 
     /** Leases that wait for a working planner do not expire. */
     private void extendAll(PlannerAgent planner) {
-        for (Lease one : leases.leasesToExtend(planner, nowMs)) {
-            broker.extend(one.evaluation().id(), one.token(), nowMs);
+        for (Lease lease : leases.leasesToExtend(planner, nowMs)) {
+            broker.extend(lease.evaluation().id(), lease.token(), nowMs);
         }
     }
 
@@ -304,7 +304,7 @@ final class LeaderTasks {
         long evalId = lease.evaluation().id();
         if (conclusion == null) {
             broker.nack(evalId, lease.token(), nowMs);
-        } else if (broker.answer(conclusion, lease.token(), failedUnder, nowMs)) {
+        } else if (broker.response(conclusion, lease.token(), failedUnder, nowMs)) {
             conclusions.add(conclusion);
         }
     }

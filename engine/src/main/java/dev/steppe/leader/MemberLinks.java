@@ -10,7 +10,7 @@ public interface MemberLinks {
     /** No links, and a clock that stands still: before {@link LeaderAgent#connect}. */
     MemberLinks NONE = new MemberLinks() {
         @Override
-        public LeaderRequests.Patience patience() {
+        public LeaderRequests.Patience timeout() {
             return new LeaderRequests.Patience(
                     LeaderRequests.Patience.WITHOUT_LIMIT, LeaderRequests.Patience.WITHOUT_LIMIT, false);
         }
@@ -22,7 +22,7 @@ public interface MemberLinks {
     };
 
     /** How long requests may take. */
-    LeaderRequests.Patience patience();
+    LeaderRequests.Patience timeout();
 
     /** A monotonic clock in milliseconds. */
     long clockMs();
@@ -37,7 +37,7 @@ public interface MemberLinks {
         return List.of();
     }
 
-    /** The answer to a request for which no leader was found in time. */
+    /** The response to a request for which no leader was found in time. */
     default Answer unreachable(long requestId) {
         return new GatewayMessage.Busy(requestId);
     }

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Empties the draining nodes of its region ({@code engine/docs/operate/nodes.md#draining}): marks allocations to migrate, as
- * many at a time as their groups can spare, and ends the drains of empty nodes. Time is log time. Owned by the leader
- * agent. Everything it needs is in the state, so that a new leader goes on where the last one stopped.
+ * Empties the draining nodes of its region ({@code engine/docs/operate/nodes.md#draining}): marks allocations to
+ * migrate, as many at a time as their groups can spare, and ends the drains of empty nodes. Time is log time. Owned by
+ * the leader agent. Everything it needs is in the state, so that a new leader goes on where the last one stopped.
  */
 public final class NodeDrainer {
     /** Allocations, or nodes, in one proposal. */
@@ -166,8 +166,8 @@ public final class NodeDrainer {
         if (hasNewDrain) {
             findEnding(current);
         }
-        proposed.entrySet().removeIf(one -> one.getValue() <= nowMs || hasLeft(current.allocation(one.getKey())));
-        finishing.entrySet().removeIf(one -> one.getValue() <= nowMs || !draining.contains(one.getKey()));
+        proposed.entrySet().removeIf(entry -> entry.getValue() <= nowMs || hasLeft(current.allocation(entry.getKey())));
+        finishing.entrySet().removeIf(entry -> entry.getValue() <= nowMs || !draining.contains(entry.getKey()));
         DrainRound round = new DrainRound(current, nowMs, proposed.keySet(), endingNodes(current, nowMs));
         for (String nodeId : draining) {
             NodeRow row = current.node(nodeId);

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that wait until there is something else to run on their node. The first answer to a client has everything
+ * Clients that wait until there is something else to run on their node. The first response to a client has everything
  * that should run there, each later one only what has changed since. Owned by the leader agent; empty while this server
  * does not lead.
  *
@@ -45,13 +45,13 @@ final class NodeWatches {
     private long nextMs;
     private long forcedCollectionIndex;
 
-    private record Waiting(Watch watch, Consumer<Answer> answered, long deadlineMs) {}
+    private record Waiting(Watch watch, Consumer<Answer> onResponse, long deadlineMs) {}
 
     /** The client of a node. */
     private static final class NodeClient {
-        /** Index of its last answer; 0 = it has to be told everything. */
+        /** Index of its last response; 0 = it has to be told everything. */
         private long toldIndex;
-        /** Allocations that have changed since that answer. */
+        /** Allocations that have changed since that response. */
         private final TreeSet<AllocationId> changes = new TreeSet<>();
         /** Allocations that it was not told of, because others have to end first. */
         private final TreeSet<AllocationId> delayed = new TreeSet<>();
@@ -65,15 +65,15 @@ final class NodeWatches {
     }
 
     /** Answers now if the client does not know what should run; otherwise when that changes. */
-    void add(Watch watch, Consumer<Answer> answered, StateView view, long nowMs) {
+    void add(Watch watch, Consumer<Answer> onResponse, StateView view, long nowMs) {
         NodeClient client = clients.computeIfAbsent(watch.nodeId(), id -> new NodeClient());
         Waiting older = client.waiting;
         client.waiting = null;
-        Waiting newer = new Waiting(watch, answered, nowMs + WAIT_MAX_MS);
+        Waiting newer = new Waiting(watch, onResponse, nowMs + WAIT_MAX_MS);
         if (older != null) {
-            answer(client, older, view, true); // The client has connected again.
+            response(client, older, view, true); // The client has connected again.
         }
-        if (!answer(client, newer, view, false)) {
+        if (!response(client, newer, view, false)) {
             client.waiting = newer;
             byDeadline.addLast(newer);
         }
@@ -152,22 +152,22 @@ final class NodeWatches {
     /** Some views are missing: every node may have changed. */
     void onViewAfterGap() {
         clients.values().forEach(NodeClient::forget);
-        for (Waiting one : byDeadline) {
-            NodeClient client = clients.get(one.watch().nodeId());
+        for (Waiting waiter : byDeadline) {
+            NodeClient client = clients.get(waiter.watch().nodeId());
             if (client != null) {
                 changed.add(client);
             }
         }
     }
 
-    /** Answers the clients for which something changed, or whose wait is over. Returns the number of answers. */
+    /** Answers the clients for which something changed, or whose wait is over. Returns the number of responses. */
     int doWork(StateView view, long nowMs) {
         int answeredCount = 0;
         if (!changed.isEmpty() && nowMs >= nextMs) {
             nextMs = nowMs + TOGETHER_MS;
             for (NodeClient client : changed) {
-                Waiting one = client.waiting;
-                if (one != null && answer(client, one, view, false)) {
+                Waiting waiter = client.waiting;
+                if (waiter != null && response(client, waiter, view, false)) {
                     client.waiting = null;
                     answeredCount++;
                 }
@@ -175,46 +175,46 @@ final class NodeWatches {
             changed.clear();
         }
         while (!byDeadline.isEmpty() && isOver(byDeadline.getFirst(), nowMs)) {
-            Waiting one = byDeadline.removeFirst();
-            NodeClient client = clients.get(one.watch().nodeId());
-            if (client != null && one.equals(client.waiting)) {
+            Waiting waiter = byDeadline.removeFirst();
+            NodeClient client = clients.get(waiter.watch().nodeId());
+            if (client != null && waiter.equals(client.waiting)) {
                 client.waiting = null;
-                answer(client, one, view, true);
+                response(client, waiter, view, true);
                 answeredCount++;
             }
         }
         return answeredCount;
     }
 
-    private boolean isOver(Waiting one, long nowMs) {
-        NodeClient client = clients.get(one.watch().nodeId());
-        return one.deadlineMs() <= nowMs || client == null || !one.equals(client.waiting);
+    private boolean isOver(Waiting waiter, long nowMs) {
+        NodeClient client = clients.get(waiter.watch().nodeId());
+        return waiter.deadlineMs() <= nowMs || client == null || !waiter.equals(client.waiting);
     }
 
     /** This server no longer leads: returns the waiting requests, and forgets everything. */
     void end(Consumer<LeaderMessage.Request> again) {
         List<Waiting> all = new ArrayList<>(byDeadline);
-        all.removeIf(one -> {
-            NodeClient client = clients.get(one.watch().nodeId());
-            return client == null || !one.equals(client.waiting);
+        all.removeIf(waiter -> {
+            NodeClient client = clients.get(waiter.watch().nodeId());
+            return client == null || !waiter.equals(client.waiting);
         });
         clients.clear();
         changed.clear();
         delaying.clear();
         byDeadline.clear();
-        all.forEach(one -> again.accept(new LeaderMessage.Request(one.watch(), true, one.answered())));
+        all.forEach(waiter -> again.accept(new LeaderMessage.Request(waiter.watch(), true, waiter.onResponse())));
     }
 
     /** Whether it was answered: always if {@code isDue}, else only if the client does not know what should run. */
-    private boolean answer(NodeClient client, Waiting one, StateView view, boolean isDue) {
-        Watch watch = one.watch();
+    private boolean response(NodeClient client, Waiting waiter, StateView view, boolean isDue) {
+        Watch watch = waiter.watch();
         if (watch.sinceIndex() == 0 || watch.sinceIndex() != client.toldIndex) {
             client.forget();
             client.delayed.clear();
             Answer all = Assignments.of(watch.requestId(), watch.nodeId(), view, client.delayed);
             client.toldIndex = all instanceof Assigned assigned ? assigned.index() : 0;
             noteDelay(client);
-            one.answered().accept(all);
+            waiter.onResponse().accept(all);
             return true;
         }
         List<Assignment> assignments = new ArrayList<>();
@@ -235,7 +235,7 @@ final class NodeWatches {
             return false;
         }
         client.toldIndex = view.index();
-        one.answered()
+        waiter.onResponse()
                 .accept(new AssignmentChanges(
                         watch.requestId(), view.index(), watch.sinceIndex(), assignments, endedIds));
         return true;

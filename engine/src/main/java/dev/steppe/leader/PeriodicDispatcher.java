@@ -33,7 +33,7 @@ final class PeriodicDispatcher {
     /** A periodic job, and when its next child is due. */
     private record Entry(long createIndex, long jobModifyIndex, Timetable times, long dueMs) {}
 
-    /** Jobs that cannot start a child, each with the reason in a sentence. The map is immutable. */
+    /** Jobs that cannot start a child, each with the reason in a message. The map is immutable. */
     SortedMap<JobKey, String> skipped() {
         return skipped;
     }

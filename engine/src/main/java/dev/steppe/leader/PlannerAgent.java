@@ -45,11 +45,11 @@ final class PlannerAgent implements WakeableAgent {
     private final Consumer<PlannerMessage> delivery = this::deliver;
     /** Leases not started yet: by priority, then in the order of their delivery. */
     private final PriorityQueue<Work> waiting = new PriorityQueue<>(
-            Comparator.comparingInt((Work one) -> -one.lease.evaluation().priority())
-                    .thenComparingLong(one -> one.lease.token()));
+            Comparator.comparingInt((Work work) -> -work.lease.evaluation().priority())
+                    .thenComparingLong(work -> work.lease.token()));
     /** Started leases that have a next step; the first one makes it. */
     private final ArrayDeque<Work> queue = new ArrayDeque<>();
-    /** Leases that wait for the answer to their plan. */
+    /** Leases that wait for the response to their plan. */
     private final ArrayDeque<Work> submitted = new ArrayDeque<>();
 
     /** Written by the leader agent; empty while no job waits. */
@@ -162,8 +162,8 @@ final class PlannerAgent implements WakeableAgent {
     }
 
     private void forgetAll() {
-        queue.forEach(one -> one.run.abandoned());
-        submitted.forEach(one -> one.run.abandoned());
+        queue.forEach(work -> work.run.abandoned());
+        submitted.forEach(work -> work.run.abandoned());
         waiting.clear();
         queue.clear();
         submitted.clear();
@@ -256,18 +256,18 @@ final class PlannerAgent implements WakeableAgent {
         return 1;
     }
 
-    void onAnswer(PlannerMessage.PlanAnswered answered) {
-        Work work = answered.term() == term ? findSubmitted(answered.plan()) : null;
+    void onResponse(PlannerMessage.PlanResponse response) {
+        Work work = response.term() == term ? findSubmitted(response.plan()) : null;
         if (work == null) {
             return; // Its lease is of an earlier term.
         }
-        PlanAnswer answer = answered.answer();
-        if (answer instanceof PlanAnswer.Committed committed) {
-            work.isConcluded = answered.plan().concludesAt() != 0;
+        PlanAnswer reply = response.response();
+        if (reply instanceof PlanAnswer.Committed committed) {
+            work.isConcluded = response.plan().concludesAt() != 0;
             work.step = work.run.answered(PlanOutcome.FULL, committed.index());
-        } else if (answer instanceof PlanAnswer.Partial partial) {
+        } else if (reply instanceof PlanAnswer.Partial partial) {
             work.step = work.run.answered(PlanOutcome.PARTIAL, partial.index());
-        } else if (answer instanceof PlanAnswer.Refused refused) {
+        } else if (reply instanceof PlanAnswer.Refused refused) {
             work.step = work.run.answered(PlanOutcome.REFUSED, refused.refreshIndex());
         } else {
             work.run.abandoned();
@@ -294,9 +294,9 @@ final class PlannerAgent implements WakeableAgent {
 
     @SuppressWarnings("ReferenceEquality") // Two leases of one evaluation may have equal plans.
     private @Nullable Work findSubmitted(Plan plan) {
-        for (Work one : submitted) {
-            if (one.step instanceof Step.Submit submit && submit.plan() == plan) {
-                return one;
+        for (Work work : submitted) {
+            if (work.step instanceof Step.Submit submit && submit.plan() == plan) {
+                return work;
             }
         }
         return null;

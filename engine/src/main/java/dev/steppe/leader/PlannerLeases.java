@@ -40,9 +40,9 @@ final class PlannerLeases {
     PlannerAgent next() {
         PlannerEntry next = null;
         for (int i = 0; i < entries.size(); i++) {
-            PlannerEntry one = entries.get(i);
-            if (!one.isBusy && (next == null || one.claims.size() < next.claims.size())) {
-                next = one;
+            PlannerEntry entry = entries.get(i);
+            if (!entry.isBusy && (next == null || entry.claims.size() < next.claims.size())) {
+                next = entry;
             }
         }
         return next == null || next.claims.size() >= PlannerAgent.LEASES_MAX ? null : next.planner;
@@ -57,13 +57,13 @@ final class PlannerLeases {
         if (!entryOf(idle).claims.isEmpty()) {
             return null;
         }
-        for (PlannerEntry one : entries) {
+        for (PlannerEntry entry : entries) {
             // Each planner keeps its last lease: otherwise two planners might exchange it forever.
-            for (int i = one.claims.size() - 1; i >= 0 && one.claims.size() > 1; i--) {
-                LeaseClaim leaseClaim = one.claims.get(i);
+            for (int i = entry.claims.size() - 1; i >= 0 && entry.claims.size() > 1; i--) {
+                LeaseClaim leaseClaim = entry.claims.get(i);
                 if (leaseClaim.claim()) {
-                    one.claims.remove(i);
-                    one.isBusy = true;
+                    entry.claims.remove(i);
+                    entry.isBusy = true;
                     return leaseClaim.lease();
                 }
             }
@@ -106,9 +106,9 @@ final class PlannerLeases {
 
     @SuppressWarnings("ReferenceEquality") // Planners are compared by identity.
     private PlannerEntry entryOf(PlannerAgent planner) {
-        for (PlannerEntry one : entries) {
-            if (one.planner == planner) {
-                return one;
+        for (PlannerEntry entry : entries) {
+            if (entry.planner == planner) {
+                return entry;
             }
         }
         throw Invariant.broken("an unknown planner", planner.roleName());

@@ -16,11 +16,11 @@ sealed interface PlannerMessage {
         }
     }
 
-    /** From the applier: the answer to {@code plan}, which was submitted in {@code term}. */
-    record PlanAnswered(Plan plan, long term, PlanAnswer answer) implements PlannerMessage {
+    /** From the applier: the response to {@code plan}, which was submitted in {@code term}. */
+    record PlanResponse(Plan plan, long term, PlanAnswer response) implements PlannerMessage {
         @Override
         public void deliver(PlannerAgent planner) {
-            planner.onAnswer(this);
+            planner.onResponse(this);
         }
     }
 }

@@ -42,7 +42,7 @@ final class Proposals {
         /** Committed and applied. */
         void applied(CommandOutcome outcome);
 
-        /** Not applied here; {@code reason} is a sentence for people. */
+        /** Not applied here; {@code reason} is a message for people. */
         void lost(Loss loss, String reason);
     }
 
@@ -87,7 +87,7 @@ final class Proposals {
      * Drops what the owner's tasks wanted while this server led: should it lead again at once, that may no longer hold.
      */
     void dropOwn() {
-        waiting.removeIf(one -> one.handler() == UNANSWERED);
+        waiting.removeIf(waiter -> waiter.handler() == UNANSWERED);
     }
 
     /** Proposes waiting commands, in order; returns how many need no further attempt. */

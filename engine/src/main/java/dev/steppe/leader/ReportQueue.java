@@ -32,7 +32,7 @@ final class ReportQueue {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private boolean isProposed;
 
-    private record Waiting(long requestId, ReportAllocations report, Consumer<Answer> answered) {
+    private record Waiting(long requestId, ReportAllocations report, Consumer<Answer> onResponse) {
         /** An upper bound of the bytes in an entry. */
         private int sizeBytes() {
             return ROW_BYTES * (1 + report.reports().size())
@@ -53,8 +53,8 @@ final class ReportQueue {
     }
 
     /** Queues a report that was validated. */
-    void add(long requestId, ReportAllocations report, Consumer<Answer> answered) {
-        waiting.addLast(new Waiting(requestId, report, answered));
+    void add(long requestId, ReportAllocations report, Consumer<Answer> onResponse) {
+        waiting.addLast(new Waiting(requestId, report, onResponse));
     }
 
     /**
@@ -102,22 +102,23 @@ final class ReportQueue {
         @Override
         public void applied(CommandOutcome outcome) {
             isProposed = false;
-            for (Waiting one : batch) {
-                String nodeId = one.report().nodeId();
+            for (Waiting waiter : batch) {
+                String nodeId = waiter.report().nodeId();
                 boolean isUnknown = outcome instanceof NodesReported all
                         && all.unknownNodeIds().contains(nodeId);
-                one.answered()
+                waiter.onResponse()
                         .accept(
                                 isUnknown
-                                        ? new Refused(one.requestId(), Refusal.of(RefusalCode.NODE_NOT_FOUND, nodeId))
-                                        : Responses.applied(one.requestId(), outcome));
+                                        ? new Refused(
+                                                waiter.requestId(), Refusal.of(RefusalCode.NODE_NOT_FOUND, nodeId))
+                                        : Responses.applied(waiter.requestId(), outcome));
             }
         }
 
         @Override
         public void lost(Proposals.Loss loss, String reason) {
             isProposed = false;
-            batch.forEach(one -> one.answered().accept(Responses.lost(one.requestId(), loss, reason)));
+            batch.forEach(waiter -> waiter.onResponse().accept(Responses.lost(waiter.requestId(), loss, reason)));
         }
     }
 }

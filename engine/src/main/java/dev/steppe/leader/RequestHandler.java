@@ -72,38 +72,38 @@ final class RequestHandler {
      * @param level at which a command that is proposed now will be applied
      */
     void handle(LeaderMessage.Request request, StateView view, int level) {
-        Ask ask = request.ask();
-        Consumer<Answer> answered = request.answered();
-        if (ask instanceof GatewayMessage.Beat beat) {
+        Ask message = request.ask();
+        Consumer<Answer> onResponse = request.answered();
+        if (message instanceof GatewayMessage.Beat beat) {
             tasks.onHeartbeats(beat.nodeIds());
-            answered.accept(heartbeatAnswer(beat, view));
-        } else if (ask instanceof GatewayMessage.Renew renew) {
-            answered.accept(new GatewayMessage.Renewed(
+            onResponse.accept(heartbeatResponse(beat, view));
+        } else if (message instanceof GatewayMessage.Renew renew) {
+            onResponse.accept(new GatewayMessage.Renewed(
                     renew.requestId(), tasks.onRenewal(renew.nodeIds()), unregistered(renew.nodeIds(), view)));
-        } else if (ask instanceof GatewayMessage.Sync sync) {
-            answered.accept(Assignments.of(sync.requestId(), sync.nodeIds(), view));
-        } else if (ask instanceof GatewayMessage.ReadAllocationStates read) {
-            answered.accept(Assignments.states(read, view));
-        } else if (ask instanceof GatewayMessage.ReadShutdown read) {
-            answered.accept(Assignments.shutdown(read, view));
-        } else if (ask instanceof GatewayMessage.ReadPredecessors read) {
-            answered.accept(EphemeralDisks.predecessors(read, view));
-        } else if (ask instanceof GatewayMessage.ReadDisks read) {
-            answered.accept(EphemeralDisks.disks(read, view, tasks.forcedCollectionIndex()));
-        } else if (ask instanceof GatewayMessage.ReadSpec read) {
-            answered.accept(Assignments.spec(read, view));
+        } else if (message instanceof GatewayMessage.Sync sync) {
+            onResponse.accept(Assignments.of(sync.requestId(), sync.nodeIds(), view));
+        } else if (message instanceof GatewayMessage.ReadAllocationStates read) {
+            onResponse.accept(Assignments.states(read, view));
+        } else if (message instanceof GatewayMessage.ReadShutdown read) {
+            onResponse.accept(Assignments.shutdown(read, view));
+        } else if (message instanceof GatewayMessage.ReadPredecessors read) {
+            onResponse.accept(EphemeralDisks.predecessors(read, view));
+        } else if (message instanceof GatewayMessage.ReadDisks read) {
+            onResponse.accept(EphemeralDisks.disks(read, view, tasks.forcedCollectionIndex()));
+        } else if (message instanceof GatewayMessage.ReadSpec read) {
+            onResponse.accept(Assignments.spec(read, view));
         } else if (proposals.isFull() || reports.isFull() || taskStates.isFull()) {
-            answered.accept(new Busy(ask.requestId()));
-        } else if (ask instanceof GatewayMessage.Submit submit) {
-            submit(submit, view, level, answered);
-        } else if (ask instanceof GatewayMessage.SubmitRollout submit) {
-            submit(submit, view, answered);
-        } else if (ask instanceof GatewayMessage.CommandRollout command) {
-            federation.command(command, answered);
-        } else if (ask instanceof GatewayMessage.Steer steer) {
-            steer(steer, view, answered);
-        } else if (ask instanceof GatewayMessage.Propose propose) {
-            propose(propose, request.principal(), view, level, answered);
+            onResponse.accept(new Busy(message.requestId()));
+        } else if (message instanceof GatewayMessage.Submit submit) {
+            submit(submit, view, level, onResponse);
+        } else if (message instanceof GatewayMessage.SubmitRollout submit) {
+            submit(submit, view, onResponse);
+        } else if (message instanceof GatewayMessage.CommandRollout command) {
+            federation.command(command, onResponse);
+        } else if (message instanceof GatewayMessage.Steer steer) {
+            steer(steer, view, onResponse);
+        } else if (message instanceof GatewayMessage.Propose propose) {
+            propose(propose, request.principal(), view, level, onResponse);
         }
     }
 
@@ -113,29 +113,29 @@ final class RequestHandler {
     }
 
     /** Deletes evaluations; {@code term} is that of this leader. */
-    void delete(GatewayMessage.DeleteEvaluations delete, long term, StateView view, Consumer<Answer> answered) {
+    void delete(GatewayMessage.DeleteEvaluations delete, long term, StateView view, Consumer<Answer> onResponse) {
         Refusal refusal = EvaluationDeletion.refusal(delete.evaluations(), view);
         if (refusal != null) {
-            answered.accept(new Refused(delete.requestId(), refusal));
+            onResponse.accept(new Refused(delete.requestId(), refusal));
             return;
         }
         Command removal = EvaluationDeletion.removal(delete.evaluations());
         Command cancellation = EvaluationDeletion.cancellation(delete.evaluations(), term, view);
         if (cancellation == null) {
-            propose(delete.requestId(), removal, answered);
+            propose(delete.requestId(), removal, onResponse);
             return;
         }
         // Whoever follows evaluations must see that they have ended, in a view before the one without them.
-        propose(delete.requestId(), cancellation, answer -> {
-            if (answer instanceof Accepted) {
-                propose(delete.requestId(), removal, answered);
+        propose(delete.requestId(), cancellation, response -> {
+            if (response instanceof Accepted) {
+                propose(delete.requestId(), removal, onResponse);
             } else {
-                answered.accept(answer);
+                onResponse.accept(response);
             }
         });
     }
 
-    private Answer heartbeatAnswer(GatewayMessage.Beat beat, StateView view) {
+    private Answer heartbeatResponse(GatewayMessage.Beat beat, StateView view) {
         List<String> unregistered = unregistered(beat.nodeIds(), view);
         return unregistered.isEmpty()
                 ? new Accepted(beat.requestId(), 0, -1)
@@ -152,33 +152,33 @@ final class RequestHandler {
         return unregistered;
     }
 
-    private void submit(GatewayMessage.Submit submit, StateView view, int level, Consumer<Answer> answered) {
+    private void submit(GatewayMessage.Submit submit, StateView view, int level, Consumer<Answer> onResponse) {
         Command.SubmitJob command = new Command.SubmitJob(submit.job(), submit.checkIndex(), submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
         if (refusal != null) {
-            answered.accept(new Refused(submit.requestId(), refusal));
+            onResponse.accept(new Refused(submit.requestId(), refusal));
         } else if (submit.job().multiregion() != null) {
             submissions.flush();
             FederationState.Submission submission = new FederationState.Submission(submit.job(), submit.submitTimeMs());
-            federation.submit(submit.requestId(), submission.withSource(stagedSource(submit.source())), answered);
+            federation.submit(submit.requestId(), submission.withSource(stagedSource(submit.source())), onResponse);
         } else if (ApplyRule.SUBMISSIONS_SHARE_ENTRIES.holdsAt(level)) {
             boolean isCarried = ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(level) && fits(submit.source(), 1);
             Opaque source = isCarried ? submit.source() : Opaque.NONE;
-            submissions.submit(submit.requestId(), command, source, validator.checkedBytes(), answered);
+            submissions.submit(submit.requestId(), command, source, validator.checkedBytes(), onResponse);
         } else {
-            propose(submit.requestId(), command, answered);
+            propose(submit.requestId(), command, onResponse);
         }
     }
 
-    private void submit(GatewayMessage.SubmitRollout submit, StateView view, Consumer<Answer> answered) {
+    private void submit(GatewayMessage.SubmitRollout submit, StateView view, Consumer<Answer> onResponse) {
         Command command = new Command.SubmitJob(submit.job(), Command.ANY_INDEX, submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
         if (refusal == null) {
             FederationState.Submission submission = new FederationState.Submission(
                     submit.job(), submit.submitTimeMs(), submit.checkIndexes(), submit.isForced());
-            federation.submit(submit.requestId(), submission.withSource(stagedSource(submit.source())), answered);
+            federation.submit(submit.requestId(), submission.withSource(stagedSource(submit.source())), onResponse);
         } else {
-            answered.accept(new Refused(submit.requestId(), refusal));
+            onResponse.accept(new Refused(submit.requestId(), refusal));
         }
     }
 
@@ -193,7 +193,7 @@ final class RequestHandler {
     }
 
     private void propose(
-            GatewayMessage.Propose propose, Principal sender, StateView view, int level, Consumer<Answer> answered) {
+            GatewayMessage.Propose propose, Principal sender, StateView view, int level, Consumer<Answer> onResponse) {
         Command command = propose.command() instanceof Command.RegisterNodes register
                 ? new Command.RegisterNodes(
                         register.nodes().stream().map(sender::claim).toList())
@@ -209,22 +209,22 @@ final class RequestHandler {
             refusal = ClonedNodes.refusal(register.nodes(), view);
         }
         if (refusal != null) {
-            answered.accept(new Refused(propose.requestId(), refusal));
+            onResponse.accept(new Refused(propose.requestId(), refusal));
         } else if (command instanceof Command.RegisterNodes register) {
-            register(propose.requestId(), register, answered);
+            register(propose.requestId(), register, onResponse);
         } else if (command instanceof Command.ReportAllocations report) {
-            reports.add(propose.requestId(), report, answered);
+            reports.add(propose.requestId(), report, onResponse);
         } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
-            taskStates.add(propose.requestId(), write, answered);
+            taskStates.add(propose.requestId(), write, onResponse);
         } else if (ApplyRule.DISPATCHES_SHARE_ENTRIES.holdsAt(level)
                 && command instanceof Command.DispatchNamed named) {
             var dispatch = new Command.DispatchWithPriority(named.dispatch(), named.name(), 0);
-            submissions.dispatch(propose.requestId(), dispatch, validator.checkedBytes(), answered);
+            submissions.dispatch(propose.requestId(), dispatch, validator.checkedBytes(), onResponse);
         } else if (command instanceof Command.DispatchWithPriority dispatch
                 && !dispatch.name().isEmpty()) {
-            submissions.dispatch(propose.requestId(), dispatch, validator.checkedBytes(), answered);
+            submissions.dispatch(propose.requestId(), dispatch, validator.checkedBytes(), onResponse);
         } else {
-            propose(propose.requestId(), command, answered);
+            propose(propose.requestId(), command, onResponse);
         }
     }
 
@@ -232,28 +232,28 @@ final class RequestHandler {
         return view.node(nodeId) != null || pendingRegistrations.has(nodeId);
     }
 
-    private void register(long requestId, Command.RegisterNodes register, Consumer<Answer> answered) {
+    private void register(long requestId, Command.RegisterNodes register, Consumer<Answer> onResponse) {
         pendingRegistrations.begin(register.nodes());
-        propose(requestId, register, answer -> {
+        propose(requestId, register, response -> {
             pendingRegistrations.end(register.nodes());
-            answered.accept(answer);
+            onResponse.accept(response);
         });
     }
 
-    private void steer(GatewayMessage.Steer steer, StateView view, Consumer<Answer> answered) {
+    private void steer(GatewayMessage.Steer steer, StateView view, Consumer<Answer> onResponse) {
         Deployment open = newestOpen(steer, view);
         if (open == null) {
-            answered.accept(
+            onResponse.accept(
                     new Refused(steer.requestId(), Refusal.of(RefusalCode.NO_OPEN_DEPLOYMENT, steer.job(), region)));
             return;
         }
         RolloutMembership membership = open.membership();
         boolean isSteerable = steer.verb() == RolloutVerb.UNBLOCK || steer.verb() == RolloutVerb.FAIL;
         if (!isSteerable || (membership == null && steer.verb() == RolloutVerb.UNBLOCK)) {
-            answered.accept(
+            onResponse.accept(
                     new Refused(steer.requestId(), Refusal.of(RefusalCode.VERB_NOT_FOR_OPERATORS, steer.verb())));
         } else if (membership == null) {
-            propose(steer.requestId(), new Command.FailDeployment(open.id(), StatusReason.OPERATOR, ""), answered);
+            propose(steer.requestId(), new Command.FailDeployment(open.id(), StatusReason.OPERATOR, ""), onResponse);
         } else {
             propose(
                     steer.requestId(),
@@ -264,7 +264,7 @@ final class RequestHandler {
                             open.version().jobVersion(),
                             StatusReason.OPERATOR,
                             region),
-                    answered);
+                    onResponse);
         }
     }
 
@@ -282,17 +282,17 @@ final class RequestHandler {
     }
 
     /** Proposes a command, after the jobs that came before it. */
-    private void propose(long requestId, Command command, Consumer<Answer> answered) {
+    private void propose(long requestId, Command command, Consumer<Answer> onResponse) {
         submissions.flush();
         proposals.propose(command, new Proposals.OutcomeHandler() {
             @Override
             public void applied(CommandOutcome outcome) {
-                answered.accept(Responses.applied(requestId, outcome));
+                onResponse.accept(Responses.applied(requestId, outcome));
             }
 
             @Override
             public void lost(Proposals.Loss loss, String reason) {
-                answered.accept(Responses.lost(requestId, loss, reason));
+                onResponse.accept(Responses.lost(requestId, loss, reason));
             }
         });
     }

@@ -11,14 +11,14 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.VerbOutcome;
 
-/** Converts the outcomes of commands to answers for clients. */
+/** Converts the outcomes of commands to responses for clients. */
 final class Responses {
     private static final long NO_VERSION = -1;
     private static final int NOBODY = -1;
 
     private Responses() {}
 
-    /** The answer to {@code requestId} if its command was applied. */
+    /** The response to {@code requestId} if its command was applied. */
     static Answer applied(long requestId, CommandOutcome outcome) {
         if (outcome instanceof CommandOutcome.JobRegistered registered) {
             return new Accepted(requestId, registered.index(), registered.version());
@@ -57,7 +57,7 @@ final class Responses {
         return new Refused(requestId, Refusal.of(RefusalCode.ROLLOUT_NOT_MOVED, reason));
     }
 
-    /** The answer if its command was not applied. */
+    /** The response if its command was not applied. */
     static Answer lost(long requestId, Proposals.Loss loss, String reason) {
         return switch (loss) {
             case NOT_LED -> new NotLeader(requestId, NOBODY);

@@ -87,12 +87,12 @@ final class SettledJobs {
         return checkedCount;
     }
 
-    private static boolean isSettled(Waiting one, StateView view) {
-        if (view.index() < one.fromIndex) {
+    private static boolean isSettled(Waiting waiter, StateView view) {
+        if (view.index() < waiter.fromIndex) {
             return false;
         }
-        for (Evaluation evaluation : view.evaluationsOfJob(one.job)) {
-            if (evaluation.id() <= one.evalId && evaluation.status() == Evaluation.Status.PENDING) {
+        for (Evaluation evaluation : view.evaluationsOfJob(waiter.job)) {
+            if (evaluation.id() <= waiter.evalId && evaluation.status() == Evaluation.Status.PENDING) {
                 return false;
             }
         }

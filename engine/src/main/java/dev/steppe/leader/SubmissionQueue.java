@@ -34,7 +34,7 @@ final class SubmissionQueue {
     private long waitingBytes;
     private int openCount;
 
-    private record Waiting(long requestId, Command command, Consumer<Answer> answered) {
+    private record Waiting(long requestId, Command command, Consumer<Answer> onResponse) {
         boolean isDispatch() {
             return command instanceof DispatchWithPriority;
         }
@@ -53,15 +53,15 @@ final class SubmissionQueue {
     }
 
     /** Queues a job that was validated, and whose command takes {@code lengthBytes} without the source. */
-    void submit(long requestId, SubmitJob job, Opaque source, int lengthBytes, Consumer<Answer> answered) {
+    void submit(long requestId, SubmitJob job, Opaque source, int lengthBytes, Consumer<Answer> onResponse) {
         Command command = source.lengthBytes() == 0 ? job : new SubmitWithSource(job, source);
-        add(new Waiting(requestId, command, answered), job.job().key(), lengthBytes + source.lengthBytes());
+        add(new Waiting(requestId, command, onResponse), job.job().key(), lengthBytes + source.lengthBytes());
     }
 
     /** Queues a dispatch that was validated, and that names its child. */
-    void dispatch(long requestId, DispatchWithPriority dispatch, int lengthBytes, Consumer<Answer> answered) {
+    void dispatch(long requestId, DispatchWithPriority dispatch, int lengthBytes, Consumer<Answer> onResponse) {
         JobKey child = new Command.DispatchNamed(dispatch.dispatch(), dispatch.name()).child();
-        add(new Waiting(requestId, dispatch, answered), child, lengthBytes);
+        add(new Waiting(requestId, dispatch, onResponse), child, lengthBytes);
     }
 
     private void add(Waiting next, JobKey key, int lengthBytes) {
@@ -127,17 +127,17 @@ final class SubmissionQueue {
         public void applied(CommandOutcome outcome) {
             openCount--;
             for (int i = 0; i < batch.size(); i++) {
-                Waiting one = batch.get(i);
+                Waiting waiter = batch.get(i);
                 CommandOutcome own =
                         outcome instanceof JobsRegistered all ? all.jobs().get(i) : outcome;
-                one.answered().accept(Responses.applied(one.requestId(), own));
+                waiter.onResponse().accept(Responses.applied(waiter.requestId(), own));
             }
         }
 
         @Override
         public void lost(Proposals.Loss loss, String reason) {
             openCount--;
-            batch.forEach(one -> one.answered().accept(Responses.lost(one.requestId(), loss, reason)));
+            batch.forEach(waiter -> waiter.onResponse().accept(Responses.lost(waiter.requestId(), loss, reason)));
         }
     }
 }

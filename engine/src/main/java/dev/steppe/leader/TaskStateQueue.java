@@ -29,7 +29,7 @@ final class TaskStateQueue {
     private int waitingBytes;
     private boolean isInFlight;
 
-    private record Waiting(long requestId, List<Write> writes, int sizeBytes, Consumer<Answer> answered) {}
+    private record Waiting(long requestId, List<Write> writes, int sizeBytes, Consumer<Answer> onResponse) {}
 
     /** {@code entryMaxBytes}: longest command with the writes of several requests. */
     TaskStateQueue(BiConsumer<Command, Proposals.OutcomeHandler> proposals, int entryMaxBytes) {
@@ -51,12 +51,12 @@ final class TaskStateQueue {
     }
 
     /** Queues a command that was validated, and that this queue {@link #accepts}. */
-    void add(long requestId, WriteKeyValues command, Consumer<Answer> answered) {
+    void add(long requestId, WriteKeyValues command, Consumer<Answer> onResponse) {
         int sizeBytes = WRITE_BYTES
                 + command.writes().stream()
                         .mapToInt(write -> WRITE_BYTES + write.value().lengthBytes())
                         .sum();
-        waiting.addLast(new Waiting(requestId, command.writes(), sizeBytes, answered));
+        waiting.addLast(new Waiting(requestId, command.writes(), sizeBytes, onResponse));
         waitingBytes += sizeBytes;
     }
 
@@ -91,13 +91,13 @@ final class TaskStateQueue {
         @Override
         public void applied(CommandOutcome outcome) {
             isInFlight = false;
-            batch.forEach(request -> request.answered().accept(Responses.applied(request.requestId(), outcome)));
+            batch.forEach(request -> request.onResponse().accept(Responses.applied(request.requestId(), outcome)));
         }
 
         @Override
         public void lost(Proposals.Loss loss, String reason) {
             isInFlight = false;
-            batch.forEach(request -> request.answered().accept(Responses.lost(request.requestId(), loss, reason)));
+            batch.forEach(request -> request.onResponse().accept(Responses.lost(request.requestId(), loss, reason)));
         }
     }
 }

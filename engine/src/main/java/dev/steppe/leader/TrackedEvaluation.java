@@ -22,7 +22,7 @@ final class TrackedEvaluation {
         READY,
         /** With a planner. */
         LEASED,
-        /** Returned without an answer, leased again after a delay. */
+        /** Returned without a response, leased again after a delay. */
         REDELIVERY,
         /** Waits in the queue for capacity. */
         BLOCKED,
@@ -32,18 +32,19 @@ final class TrackedEvaluation {
 
     /** Order of leases: priority, then age. */
     static final Comparator<TrackedEvaluation> READY_ORDER = Comparator.comparingInt(
-                    (TrackedEvaluation one) -> -one.row.priority())
-            .thenComparingLong(one -> one.row.id());
+                    (TrackedEvaluation evaluation) -> -evaluation.row.priority())
+            .thenComparingLong(evaluation -> evaluation.row.id());
 
     /** Order of evaluations that wait for their job: priority, then the newest first. */
     static final Comparator<TrackedEvaluation> WAITING_ORDER = Comparator.comparingInt(
-                    (TrackedEvaluation one) -> -one.row.priority())
-            .thenComparingLong(one -> -one.row.modifyIndex())
-            .thenComparingLong(one -> -one.row.id());
+                    (TrackedEvaluation evaluation) -> -evaluation.row.priority())
+            .thenComparingLong(evaluation -> -evaluation.row.modifyIndex())
+            .thenComparingLong(evaluation -> -evaluation.row.id());
 
     /** Order of deadlines. */
-    static final Comparator<TrackedEvaluation> TIMER_ORDER =
-            Comparator.comparingLong((TrackedEvaluation one) -> one.timerMs).thenComparingLong(one -> one.row.id());
+    static final Comparator<TrackedEvaluation> TIMER_ORDER = Comparator.comparingLong(
+                    (TrackedEvaluation evaluation) -> evaluation.timerMs)
+            .thenComparingLong(evaluation -> evaluation.row.id());
 
     Evaluation row;
     Phase phase = Phase.WAITING;
@@ -54,7 +55,7 @@ final class TrackedEvaluation {
     /** The status requested while CONCLUDED. */
     Evaluation.Status requested = Evaluation.Status.CANCELED;
 
-    /** The claims under which its last planner placed nothing, until the log has that answer. */
+    /** The claims under which its last planner placed nothing, until the log has that response. */
     @Nullable
     Claims failedUnder;
 
@@ -73,7 +74,7 @@ final class TrackedEvaluation {
                 && blockage.classes().isEmpty() == row.blockage().classes().isEmpty();
     }
 
-    /** Whether {@code newer} has the answer to this row, and is not just a rewritten question. */
+    /** Whether {@code newer} has the response to this row, and is not just a rewritten question. */
     boolean isAnsweredBy(Evaluation newer) {
         return newer.status() == Evaluation.Status.BLOCKED
                 && (row.status() == Evaluation.Status.PENDING || newer.modifyIndex() > row.modifyIndex());

@@ -49,7 +49,7 @@ final class VariableRequests {
         reader.read(
                 new VariableReader.Asked(
                         read.requestId(), reading.job(), reading.group(), view::keyValue, read.paths()),
-                answer -> inbox.offer(new LeaderMessage.GroupAnswer(request.answered(), answer)));
+                response -> inbox.offer(new LeaderMessage.GroupAnswer(request.answered(), response)));
     }
 
     /** The keys of the variables that an allocation on this node may read; empty if it does not run there. */

@@ -26,7 +26,7 @@ final class VariableWatches {
     /** Longest wait. */
     static final long WAIT_MAX_MS = 30_000;
     /** Clients that are answered in one duty cycle: some variables are read on every node. */
-    private static final int ANSWERS_MAX = 256;
+    private static final int RESPONSES_MAX = 256;
 
     private static final long MIX = 0x9E3779B97F4A7C15L;
 
@@ -45,13 +45,13 @@ final class VariableWatches {
     /** Each request is equal to itself only. */
     private static final class Waiting {
         private final WatchVariables watch;
-        private final Consumer<Answer> answered;
+        private final Consumer<Answer> onResponse;
         private final long deadlineMs;
         private final Set<String> keys = new HashSet<>(); // its order has no effect
 
-        private Waiting(WatchVariables watch, Consumer<Answer> answered, long deadlineMs) {
+        private Waiting(WatchVariables watch, Consumer<Answer> onResponse, long deadlineMs) {
             this.watch = watch;
-            this.answered = answered;
+            this.onResponse = onResponse;
             this.deadlineMs = deadlineMs;
         }
     }
@@ -61,19 +61,19 @@ final class VariableWatches {
     }
 
     /** Answers now if the client does not know the newest variables; otherwise when they change. */
-    void add(WatchVariables watch, Consumer<Answer> answered, StateView view, long nowMs) {
+    void add(WatchVariables watch, Consumer<Answer> onResponse, StateView view, long nowMs) {
         Waiting older = waiting.get(watch.nodeId());
         if (older != null) {
-            answer(older, List.of()); // The client asks about other allocations, or has connected again.
+            respond(older, List.of()); // The client asks about other allocations, or has connected again.
         }
         List<VariablesMark> news = news(watch, view);
         if (!news.isEmpty()) {
-            answered.accept(new ChangedVariables(watch.requestId(), news));
+            onResponse.accept(new ChangedVariables(watch.requestId(), news));
             return;
         }
-        Waiting newer = new Waiting(watch, answered, nowMs + WAIT_MAX_MS);
-        for (VariablesMark one : watch.known()) {
-            newer.keys.addAll(keysOf.keys(watch.nodeId(), one, view));
+        Waiting newer = new Waiting(watch, onResponse, nowMs + WAIT_MAX_MS);
+        for (VariablesMark mark : watch.known()) {
+            newer.keys.addAll(keysOf.keys(watch.nodeId(), mark, view));
         }
         newer.keys.forEach(key ->
                 byKey.computeIfAbsent(key, unused -> new LinkedHashSet<>()).add(newer));
@@ -93,28 +93,28 @@ final class VariableWatches {
         changed.addAll(byDeadline);
     }
 
-    /** Answers the clients for which something changed, or whose wait is over. Returns the number of answers. */
+    /** Answers the clients for which something changed, or whose wait is over. Returns the number of responses. */
     int doWork(StateView view, long nowMs) {
-        int answeredCount = changed.isEmpty() ? 0 : answerChanged(view);
+        int answeredCount = changed.isEmpty() ? 0 : respondToChanged(view);
         while (!byDeadline.isEmpty() && byDeadline.getFirst().deadlineMs <= nowMs) {
-            Waiting one = byDeadline.removeFirst();
-            if (isWaiting(one)) {
-                answer(one, List.of());
+            Waiting waiter = byDeadline.removeFirst();
+            if (isWaiting(waiter)) {
+                respond(waiter, List.of());
                 answeredCount++;
             }
         }
         return answeredCount;
     }
 
-    private int answerChanged(StateView view) {
+    private int respondToChanged(StateView view) {
         int answeredCount = 0;
         Iterator<Waiting> each = changed.iterator();
-        for (int left = ANSWERS_MAX; left > 0 && each.hasNext(); left--) {
-            Waiting one = each.next();
+        for (int left = RESPONSES_MAX; left > 0 && each.hasNext(); left--) {
+            Waiting waiter = each.next();
             each.remove();
-            List<VariablesMark> news = isWaiting(one) ? news(one.watch, view) : List.of();
+            List<VariablesMark> news = isWaiting(waiter) ? news(waiter.watch, view) : List.of();
             if (!news.isEmpty()) {
-                answer(one, news);
+                respond(waiter, news);
                 answeredCount++;
             }
         }
@@ -124,24 +124,24 @@ final class VariableWatches {
     /** This server no longer leads: returns the waiting requests, and forgets everything. */
     void end(Consumer<LeaderMessage.Request> again) {
         List<Waiting> all = new ArrayList<>(byDeadline);
-        all.removeIf(one -> !isWaiting(one));
+        all.removeIf(waiter -> !isWaiting(waiter));
         waiting.clear();
         byKey.clear();
         changed.clear();
         byDeadline.clear();
-        all.forEach(one -> again.accept(new LeaderMessage.Request(one.watch, true, one.answered)));
+        all.forEach(waiter -> again.accept(new LeaderMessage.Request(waiter.watch, true, waiter.onResponse)));
     }
 
-    private boolean isWaiting(Waiting one) {
-        return waiting.get(one.watch.nodeId()) == one;
+    private boolean isWaiting(Waiting waiter) {
+        return waiting.get(waiter.watch.nodeId()) == waiter;
     }
 
-    private void answer(Waiting one, List<VariablesMark> news) {
-        waiting.remove(one.watch.nodeId());
-        for (String key : one.keys) {
-            byKey.computeIfPresent(key, (unused, others) -> others.remove(one) && others.isEmpty() ? null : others);
+    private void respond(Waiting waiter, List<VariablesMark> news) {
+        waiting.remove(waiter.watch.nodeId());
+        for (String key : waiter.keys) {
+            byKey.computeIfPresent(key, (unused, others) -> others.remove(waiter) && others.isEmpty() ? null : others);
         }
-        one.answered.accept(new ChangedVariables(one.watch.requestId(), news));
+        waiter.onResponse.accept(new ChangedVariables(waiter.watch.requestId(), news));
     }
 
     private List<VariablesMark> news(WatchVariables watch, StateView view) {

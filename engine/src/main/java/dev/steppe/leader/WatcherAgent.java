@@ -25,9 +25,9 @@ final class WatcherAgent implements WakeableAgent {
      * A failure of the plugin.
      *
      * @param count which one, from 1; 0 = none yet
-     * @param sentence why the plugin was stopped
+     * @param message why the plugin was stopped
      */
-    record Failure(int count, String sentence) {}
+    record Failure(int count, String message) {}
 
     private final Supplier<RolloutWatcher> factory;
     private final boolean takesCommands;
@@ -148,9 +148,9 @@ final class WatcherAgent implements WakeableAgent {
         }
     }
 
-    private void fail(String sentence) {
+    private void fail(String message) {
         isFailed = true;
-        failure = new Failure(failure.count() + 1, sentence);
+        failure = new Failure(failure.count() + 1, message);
         closeQuietly();
     }
 

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /**
  * Tells the loss of single nodes from the silence of a large part of a zone (a datacenter), which is more often a fault
- * of the network than of the nodes. It compares the nodes that are late with those heard lately, so that the answer
+ * of the network than of the nodes. It compares the nodes that are late with those heard lately, so that the response
  * does not depend on how far apart heartbeats are. Owned by {@link HeartbeatMonitor}.
  */
 final class ZoneSilence {

@@ -9,24 +9,24 @@ import java.util.ArrayDeque;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
-/** Numbers outgoing intents, queues those that the sink refused, and routes answers to their handlers. */
+/** Numbers outgoing intents, queues those that the sink refused, and routes responses to their handlers. */
 final class IntentOutbox {
-    /** Receives the answer to an intent. */
-    interface AnswerHandler {
+    /** Receives the response to an intent. */
+    interface ResponseHandler {
         void looked(Looked looked, long nowMs);
 
-        void answered(Answered answered, long nowMs);
+        void answered(Answered response, long nowMs);
     }
 
     private final ArrayDeque<RolloutIntent> waiting = new ArrayDeque<>();
-    private final TreeMap<Long, AnswerHandler> handlers = new TreeMap<>();
+    private final TreeMap<Long, ResponseHandler> handlers = new TreeMap<>();
     private long lastRequestId;
 
     /**
-     * Sends the intent that {@code intent} creates from a new request id; {@code handler} gets the answer. Returns the
-     * id.
+     * Sends the intent that {@code intent} creates from a new request id; {@code handler} gets the response. Returns
+     * the id.
      */
-    long request(AnswerHandler handler, LongFunction<RolloutIntent> intent) {
+    long request(ResponseHandler handler, LongFunction<RolloutIntent> intent) {
         long requestId = ++lastRequestId;
         handlers.put(requestId, handler);
         send(intent.apply(requestId));
@@ -56,19 +56,19 @@ final class IntentOutbox {
         return waiting.isEmpty();
     }
 
-    /** Routes an answer; an unexpected answer is ignored. */
+    /** Routes a response; an unexpected response is ignored. */
     void looked(Looked looked, long nowMs) {
-        AnswerHandler handler = handlers.remove(looked.requestId());
+        ResponseHandler handler = handlers.remove(looked.requestId());
         if (handler != null) {
             handler.looked(looked, nowMs);
         }
     }
 
-    /** Routes an answer; an unexpected answer is ignored. */
-    void answered(Answered answered, long nowMs) {
-        AnswerHandler handler = handlers.remove(answered.requestId());
+    /** Routes a response; an unexpected response is ignored. */
+    void answered(Answered response, long nowMs) {
+        ResponseHandler handler = handlers.remove(response.requestId());
         if (handler != null) {
-            handler.answered(answered, nowMs);
+            handler.answered(response, nowMs);
         }
     }
 

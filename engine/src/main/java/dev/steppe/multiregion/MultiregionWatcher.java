@@ -71,8 +71,8 @@ final class MultiregionWatcher implements RolloutWatcher {
             rollouts.wake(hint.job(), nowMs);
         } else if (event instanceof RolloutEvent.Looked looked) {
             intentOutbox.looked(looked, nowMs);
-        } else if (event instanceof RolloutEvent.Answered answered) {
-            intentOutbox.answered(answered, nowMs);
+        } else if (event instanceof RolloutEvent.Answered response) {
+            intentOutbox.answered(response, nowMs);
         }
         settle(intents);
     }
@@ -147,7 +147,7 @@ final class MultiregionWatcher implements RolloutWatcher {
         }
         long nextMs = rollouts.nextDeadlineMs();
         if (submissions.isEmpty()) {
-            return nextMs; // Asked in every duty cycle, where an iterator would be garbage.
+            return nextMs; // Called in every duty cycle, where an iterator would be garbage.
         }
         for (Submission submission : submissions.values()) {
             nextMs = Math.min(nextMs, submission.nextDeadlineMs());

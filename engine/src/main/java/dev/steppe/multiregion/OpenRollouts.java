@@ -48,7 +48,7 @@ final class OpenRollouts {
     void settle() {
         for (RolloutEvaluator rollout = changed.poll(); rollout != null; rollout = changed.poll()) {
             if (!rollout.equals(byId.get(rollout.id()))) {
-                continue; // A late answer to a rollout that is done.
+                continue; // A late response to a rollout that is done.
             }
             if (rollout.isDone()) {
                 remove(rollout.id(), rollout.job());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Carries out one command of an operator for the newest rollout of a job: in all of its regions, or in the one that is
  * named. Answers with the rollout as it is afterwards. Owned by the watcher.
  */
-final class OperatorCommand implements IntentOutbox.AnswerHandler {
+final class OperatorCommand implements IntentOutbox.ResponseHandler {
     private static final List<String> VERBS = List.of("status", "hold", "resume", "release", "abort");
 
     /**
@@ -105,8 +105,8 @@ final class OperatorCommand implements IntentOutbox.AnswerHandler {
         }
         isMoved = true;
         for (String region : wanted.isEmpty() ? rollout.regions() : List.of(wanted)) {
-            Seen one = newest.regions().get(region);
-            RolloutVerb verb = one == null ? null : verb(one.view().deployment(), rollout);
+            Seen seen = newest.regions().get(region);
+            RolloutVerb verb = seen == null ? null : verb(seen.view().deployment(), rollout);
             if (verb != null) {
                 open.add(region);
                 intentOutbox.request(
@@ -152,21 +152,21 @@ final class OperatorCommand implements IntentOutbox.AnswerHandler {
     }
 
     @Override
-    public void answered(Answered answered, long nowMs) {
-        open.remove(answered.region());
-        if (answered.outcome() == VerbOutcome.UNKNOWN) {
-            problems.add("region " + answered.region() + " did not answer");
-        } else if (answered.outcome() != VerbOutcome.APPLIED && answered.outcome() != VerbOutcome.ALREADY) {
-            problems.add("region " + answered.region() + " refused: " + answered.detail());
+    public void answered(Answered response, long nowMs) {
+        open.remove(response.region());
+        if (response.outcome() == VerbOutcome.UNKNOWN) {
+            problems.add("region " + response.region() + " did not answer");
+        } else if (response.outcome() != VerbOutcome.APPLIED && response.outcome() != VerbOutcome.ALREADY) {
+            problems.add("region " + response.region() + " refused: " + response.detail());
         }
         if (open.isEmpty()) {
             look();
         }
     }
 
-    private void refuse(String sentence) {
+    private void refuse(String message) {
         isOver = true;
-        intentOutbox.send(new RolloutIntent.Report(command.ticket(), sentence, null));
+        intentOutbox.send(new RolloutIntent.Report(command.ticket(), message, null));
     }
 
     private void report(Newest newest, long nowMs) {

@@ -11,7 +11,7 @@ import java.util.function.LongConsumer;
  * The regions that a submission does not list: they may run an earlier version of the job, or another submission may be
  * under way there. They need not answer, as a submission must not depend on them. Owned by its submission.
  */
-final class OtherRegions implements IntentOutbox.AnswerHandler {
+final class OtherRegions implements IntentOutbox.ResponseHandler {
     /** How much longer than for the listed regions a submission waits for the others. */
     private static final long GRACE_MS = 1_000;
 
@@ -39,7 +39,7 @@ final class OtherRegions implements IntentOutbox.AnswerHandler {
         }
     }
 
-    /** Whether an answer is still awaited; from now on only for a moment. */
+    /** Whether a response is still awaited; from now on only for a moment. */
     boolean isAwaited(long nowMs) {
         if (awaitedId != 0 && untilMs == Long.MAX_VALUE) {
             untilMs = nowMs + GRACE_MS;
@@ -72,7 +72,7 @@ final class OtherRegions implements IntentOutbox.AnswerHandler {
     }
 
     @Override
-    public void answered(Answered answered, long nowMs) {
+    public void answered(Answered response, long nowMs) {
         // Nothing is ever asked of them but to be read.
     }
 }

@@ -53,7 +53,7 @@ final class Probe {
         return highest + 1;
     }
 
-    /** The level of the rules in a region; 0 for one of the first release. */
+    /** The level of the rules in a region; 0 for a region that runs release e3bee49. */
     int level(String region) {
         return view(region).level();
     }
@@ -114,7 +114,7 @@ final class Probe {
         if (open != null) {
             return open.sourceHash() == sourceHash
                     && open.regions().equals(regions)
-                    && views.values().stream().anyMatch(one -> hasBegun(one, open.rolloutId()));
+                    && views.values().stream().anyMatch(regionView -> hasBegun(regionView, open.rolloutId()));
         }
         return view.sourceHash() == sourceHash
                 && !view.stopped()

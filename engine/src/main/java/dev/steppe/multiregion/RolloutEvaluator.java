@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 /**
  * Drives one rollout on behalf of one region: a pass reads every region and takes the step that {@link RolloutRules}
  * returns. Level-triggered: a pass starts whenever something may have changed, one at a time, and again after every
- * unexpected answer. Owned by the watcher.
+ * unexpected response. Owned by the watcher.
  */
-final class RolloutEvaluator implements IntentOutbox.AnswerHandler {
+final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
     /** Passes in a row that answers may trigger before the next one waits for the tick. */
     private static final int IMMEDIATE_PASSES_MAX = 16;
 
@@ -218,12 +218,12 @@ final class RolloutEvaluator implements IntentOutbox.AnswerHandler {
     }
 
     @Override
-    public void answered(Answered answered, long nowMs) {
+    public void answered(Answered response, long nowMs) {
         unansweredCount--;
-        if (rollout.formerRegions().contains(answered.region()) && answered.outcome() != VerbOutcome.UNKNOWN) {
-            memory.setDropped(answered.region());
+        if (rollout.formerRegions().contains(response.region()) && response.outcome() != VerbOutcome.UNKNOWN) {
+            memory.setDropped(response.region());
         }
-        if (answered.outcome() == VerbOutcome.APPLIED && !toStart.isEmpty()) {
+        if (response.outcome() == VerbOutcome.APPLIED && !toStart.isEmpty()) {
             startNext();
             return;
         }
@@ -233,7 +233,7 @@ final class RolloutEvaluator implements IntentOutbox.AnswerHandler {
         }
         // After an unknown outcome the next tick looks again; after any other answer the status has changed, so look at
         // once.
-        if (isDirty || (answered.outcome() != VerbOutcome.UNKNOWN && immediatePassCount++ < IMMEDIATE_PASSES_MAX)) {
+        if (isDirty || (response.outcome() != VerbOutcome.UNKNOWN && immediatePassCount++ < IMMEDIATE_PASSES_MAX)) {
             begin(nowMs);
         }
     }

@@ -21,8 +21,8 @@ final class RolloutReports {
     /** The newest rollout among {@code seen}: that of the highest version; null if there is none. */
     static @Nullable Deployment newest(Map<String, Seen> seen) {
         Deployment newest = null;
-        for (Seen one : seen.values()) {
-            Deployment deployment = one.view().deployment();
+        for (Seen regionSeen : seen.values()) {
+            Deployment deployment = regionSeen.view().deployment();
             if (deployment != null
                     && deployment.membership() != null
                     && (newest == null
@@ -44,8 +44,8 @@ final class RolloutReports {
         long version = newest.version().jobVersion();
         List<RegionStatus> statuses = new ArrayList<>();
         for (String region : rollout.regions()) {
-            Seen one = seen.get(region);
-            RegionView view = one == null ? null : one.view();
+            Seen regionSeen = seen.get(region);
+            RegionView view = regionSeen == null ? null : regionSeen.view();
             statuses.add(
                     view != null && !isPart(view.deployment(), rollout)
                             ? new RegionStatus(region, true, null, view.version() > version)
@@ -53,9 +53,9 @@ final class RolloutReports {
         }
         List<RegionPart> parts = new ArrayList<>();
         for (RegionStatus status : statuses) {
-            Seen one = seen.get(status.region());
+            Seen regionSeen = seen.get(status.region());
             parts.add(
-                    one == null
+                    regionSeen == null
                             ? new RegionPart(
                                     status.region(),
                                     "",
@@ -67,7 +67,7 @@ final class RolloutReports {
                                     RolloutReport.NO_TIME,
                                     "region " + status.region() + " was not reached yet",
                                     RolloutReport.NO_TIME)
-                            : part(status, one, new RolloutWaits(rollout, statuses).of(status), nowMs));
+                            : part(status, regionSeen, new RolloutWaits(rollout, statuses).of(status), nowMs));
         }
         return new RolloutReport(job, rollout.rolloutId(), version, parts);
     }

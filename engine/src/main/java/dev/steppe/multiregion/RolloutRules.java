@@ -14,7 +14,7 @@ import java.util.List;
  * <p>Why never more than max_parallel regions run: a region is started only as the first pending one of a status. If
  * starting X is APPLIED, X was pending since it was read; another region that started one meanwhile must have started X
  * or one before it, and those before X were past pending when read. So nothing was started in between, and the number
- * of running regions can only have dropped. Any other answer to a start ends the pass, and the next one reads again.
+ * of running regions can only have dropped. Any other response to a start ends the pass, and the next one reads again.
  * The first regions of the list, which the coordinator starts without reading, are at most max_parallel, and no later
  * one is started before all of them are past pending.
  *
@@ -71,11 +71,11 @@ final class RolloutRules {
         if (!status.allRead()) {
             return AWAIT;
         }
-        if (status.regions().stream().allMatch(one -> one.deployment() != null)) {
+        if (status.regions().stream().allMatch(region -> region.deployment() != null)) {
             return handOff(status, memory);
         }
         List<String> pending = status.regions().stream()
-                .filter(one -> one.is(DeploymentStatus.PENDING))
+                .filter(region -> region.is(DeploymentStatus.PENDING))
                 .map(RegionStatus::region)
                 .toList();
         boolean hasBegun = status.regions().stream().anyMatch(RegionStatus::isPastPending);
@@ -89,7 +89,7 @@ final class RolloutRules {
     private static RolloutStep commit(RolloutStatus status) {
         boolean isDecided = status.any(DeploymentStatus.SUCCESSFUL)
                 || status.regions().stream()
-                        .allMatch(one -> one.isDetached() || one.isAtLeast(DeploymentStatus.UNBLOCKING));
+                        .allMatch(region -> region.isDetached() || region.isAtLeast(DeploymentStatus.UNBLOCKING));
         return isDecided ? new RolloutStep.Finish() : AWAIT;
     }
 

@@ -74,11 +74,11 @@ final class RolloutStatus {
 
     /** Whether every participating region is successful. */
     boolean isSuccessful() {
-        return regions.stream().allMatch(one -> one.isDetached() || one.is(DeploymentStatus.SUCCESSFUL));
+        return regions.stream().allMatch(region -> region.isDetached() || region.is(DeploymentStatus.SUCCESSFUL));
     }
 
     boolean any(DeploymentStatus status) {
-        return regions.stream().anyMatch(one -> one.is(status));
+        return regions.stream().anyMatch(region -> region.is(status));
     }
 
     /** Why the rollout is over; NONE if it is not. */
@@ -104,7 +104,7 @@ final class RolloutStatus {
 
     /** Whether every participating region is complete: the barrier. Detached regions do not participate. */
     boolean isComplete() {
-        return regions.stream().allMatch(one -> one.isDetached() || one.isAtLeast(DeploymentStatus.BLOCKED))
+        return regions.stream().allMatch(region -> region.isDetached() || region.isAtLeast(DeploymentStatus.BLOCKED))
                 && !isHeld()
                 && !isInDoubt();
     }

@@ -6,7 +6,7 @@ import dev.steppe.model.rollout.RolloutMembership;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Says in a sentence what each region of a rollout waits for, and who can move it. */
+/** Says in a message what each region of a rollout waits for, and who can move it. */
 final class RolloutWaits {
     private final RolloutMembership rollout;
     private final List<RegionStatus> regions;
@@ -17,19 +17,19 @@ final class RolloutWaits {
         this.regions = regions;
     }
 
-    /** What {@code one} waits for; empty if for nothing. */
-    String of(RegionStatus one) {
-        Deployment deployment = one.deployment();
-        if (deployment == null || one.isTerminal()) {
+    /** What {@code region} waits for; empty if for nothing. */
+    String of(RegionStatus region) {
+        Deployment deployment = region.deployment();
+        if (deployment == null || region.isTerminal()) {
             return "";
         }
-        if (deployment.isHeld() || one.is(DeploymentStatus.PAUSED)) {
+        if (deployment.isHeld() || region.is(DeploymentStatus.PAUSED)) {
             return "an operator, who paused it, to resume it";
         }
         return switch (deployment.status()) {
-            case PENDING -> turn(one);
+            case PENDING -> turn(region);
             case RUNNING -> running(deployment);
-            case BLOCKED, UNBLOCKING -> others(one);
+            case BLOCKED, UNBLOCKING -> others(region);
             case PAUSED, SUCCESSFUL, FAILED, CANCELLED -> "";
         };
     }
@@ -50,8 +50,8 @@ final class RolloutWaits {
                 : "its allocations to become healthy";
     }
 
-    private String turn(RegionStatus one) {
-        String reason = obstacle(one);
+    private String turn(RegionStatus region) {
+        String reason = obstacle(region);
         if (!reason.isEmpty()) {
             return reason;
         }
@@ -59,22 +59,22 @@ final class RolloutWaits {
         return running.isEmpty() ? "its turn" : running + " to complete";
     }
 
-    private String others(RegionStatus one) {
-        String reason = obstacle(one);
+    private String others(RegionStatus region) {
+        String reason = obstacle(region);
         if (!reason.isEmpty()) {
             return reason;
         }
-        String incomplete = names(other -> !other.region().equals(one.region())
+        String incomplete = names(other -> !other.region().equals(region.region())
                 && !other.isDetached()
                 && (other.deployment() == null || !other.isAtLeast(DeploymentStatus.BLOCKED)));
         return incomplete.isEmpty() ? "its release, which is under way" : incomplete + " to complete";
     }
 
     /** What keeps all regions that wait. */
-    private String obstacle(RegionStatus one) {
+    private String obstacle(RegionStatus region) {
         String failed = names(other -> other.is(DeploymentStatus.FAILED));
-        boolean isEnded = FailurePolicy.freezes(rollout.onFailure()) || one.deployment() == null;
-        if (!failed.isEmpty() && (isEnded || !one.is(DeploymentStatus.PENDING))) {
+        boolean isEnded = FailurePolicy.freezes(rollout.onFailure()) || region.deployment() == null;
+        if (!failed.isEmpty() && (isEnded || !region.is(DeploymentStatus.PENDING))) {
             return "an operator, as " + failed + " failed: release it, fail it, or submit the job again";
         }
         String unread = names(other -> !other.isRead());

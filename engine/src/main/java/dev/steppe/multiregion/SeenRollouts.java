@@ -34,9 +34,9 @@ final class SeenRollouts {
     void add(JobKey key, Looked looked, long nowMs) {
         Job job = jobs.computeIfAbsent(key, unused -> new Job());
         job.lookedMs = nowMs;
-        for (Looked.Seen one : looked.seen()) {
-            if (one.view() != null) {
-                job.regions.put(one.region(), new Seen(one.view(), nowMs));
+        for (Looked.Seen region : looked.seen()) {
+            if (region.view() != null) {
+                job.regions.put(region.region(), new Seen(region.view(), nowMs));
             }
         }
     }
@@ -47,7 +47,7 @@ final class SeenRollouts {
         return job != null && job.lookedMs >= sinceMs;
     }
 
-    /** The job has changed in some region: whoever asks next has it read again. */
+    /** The job has changed in some region: the next request reads it again. */
     void changed(JobKey key) {
         Job job = jobs.get(key);
         if (job != null) {

@@ -4,8 +4,8 @@ import dev.steppe.model.rollout.RolloutMembership;
 import java.util.Arrays;
 
 /**
- * Detects whether any region made progress since the last look; see {@code engine/docs/jobs/rollouts.md}, Stall time. Reset
- * when leadership is lost.
+ * Detects whether any region made progress since the last look; see {@code engine/docs/jobs/rollouts.md}, Stall time.
+ * Reset when leadership is lost.
  *
  * <p>An expired stall time is not enough: every region must have been read without progress for two ticks. A new
  * leader, or one that could not read a region, thus gives all regions time for a pass before it gives up.
@@ -34,7 +34,7 @@ final class StallDetector {
 
     /** Compares a new status with the earlier ones. */
     void observe(RolloutStatus status, long nowMs) {
-        boolean isQuiet = status.regions().stream().noneMatch(one -> one.isRollingOut() || one.isHeld())
+        boolean isQuiet = status.regions().stream().noneMatch(region -> region.isRollingOut() || region.isHeld())
                 && (status.allRead() || failsUnread);
         for (int i = 0; i < digests.length; i++) {
             RegionStatus regionStatus = status.regions().get(i);

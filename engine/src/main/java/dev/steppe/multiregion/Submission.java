@@ -27,7 +27,7 @@ import java.util.TreeSet;
  * see each other because both look at all regions after they have staged the job in their first one. Owned by the
  * watcher. See {@code engine/docs/jobs/rollouts.md}, Submission.
  */
-final class Submission implements IntentOutbox.AnswerHandler {
+final class Submission implements IntentOutbox.ResponseHandler {
     private enum Phase {
         PROBING,
         STAGING_ARBITER,
@@ -173,7 +173,7 @@ final class Submission implements IntentOutbox.AnswerHandler {
         return "";
     }
 
-    /** A region of the first release gets a copy that it can read. */
+    /** A region at level 0 gets a copy that it can read. */
     private Job copyFor(String region) {
         return probe.level(region) == 0
                 ? Interpolation.copyFor(submitted.job(), spec(region))
@@ -226,18 +226,18 @@ final class Submission implements IntentOutbox.AnswerHandler {
     }
 
     @Override
-    public void answered(Answered answered, long nowMs) {
+    public void answered(Answered response, long nowMs) {
         switch (phase) {
-            case STAGING_ARBITER, STAGING_REST -> staged(answered, nowMs);
-            case STARTING, ABORTING -> confirmed(answered, nowMs);
+            case STAGING_ARBITER, STAGING_REST -> staged(response, nowMs);
+            case STARTING, ABORTING -> confirmed(response, nowMs);
             case PROBING, OVER -> {}
         }
     }
 
-    private void staged(Answered answered, long nowMs) {
-        String region = answered.region();
-        RegionView view = answered.view();
-        boolean isStaged = answered.outcome() == VerbOutcome.APPLIED || answered.outcome() == VerbOutcome.ALREADY;
+    private void staged(Answered response, long nowMs) {
+        String region = response.region();
+        RegionView view = response.view();
+        boolean isStaged = response.outcome() == VerbOutcome.APPLIED || response.outcome() == VerbOutcome.ALREADY;
         if (!isStaged && view != null && refusal.isEmpty() && probe.isKnownProgress(view)) {
             probe.replace(view);
             stage(region);
@@ -245,11 +245,11 @@ final class Submission implements IntentOutbox.AnswerHandler {
         }
         open.remove(region);
         if (!isStaged && refusal.isEmpty()) {
-            refusal = answered.outcome() == VerbOutcome.UNKNOWN
+            refusal = response.outcome() == VerbOutcome.UNKNOWN
                     ? "region " + region
                             + " did not answer whether it registered the job; it is taken back everywhere: "
                             + "submit again"
-                    : "region " + region + " did not register the job: " + answered.detail();
+                    : "region " + region + " did not register the job: " + response.detail();
         }
         if (phase == Phase.STAGING_REST) {
             proceed(nowMs);
@@ -281,19 +281,21 @@ final class Submission implements IntentOutbox.AnswerHandler {
         touched.forEach(region -> move(region, RolloutVerb.UNSTAGE, StatusReason.ABORTED));
     }
 
-    /** Every answer of a region is final, except UNKNOWN, and the refusal to start while an operator has paused it. */
-    private void confirmed(Answered answered, long nowMs) {
-        RegionView view = answered.view();
+    /**
+     * Every response of a region is final, except UNKNOWN, and the refusal to start while an operator has paused it.
+     */
+    private void confirmed(Answered response, long nowMs) {
+        RegionView view = response.view();
         boolean isHeld = phase == Phase.STARTING
-                && answered.outcome() == VerbOutcome.REFUSED
+                && response.outcome() == VerbOutcome.REFUSED
                 && view != null
                 && view.deployment() != null
                 && view.deployment().isHeld();
-        if (answered.outcome() == VerbOutcome.UNKNOWN || isHeld) {
+        if (response.outcome() == VerbOutcome.UNKNOWN || isHeld) {
             retryMs = nowMs + settings.tickMs();
             return;
         }
-        open.remove(answered.region());
+        open.remove(response.region());
         if (open.isEmpty()) {
             phase = Phase.OVER;
             retryMs = Long.MAX_VALUE;
@@ -312,9 +314,9 @@ final class Submission implements IntentOutbox.AnswerHandler {
         List.copyOf(open).forEach(region -> move(region, verb, reason));
     }
 
-    private void refuse(String sentence) {
+    private void refuse(String message) {
         phase = Phase.OVER;
-        intentOutbox.send(new RolloutIntent.Reply(submitted.ticket(), sentence, "", -1));
+        intentOutbox.send(new RolloutIntent.Reply(submitted.ticket(), message, "", -1));
     }
 
     private void reply(String repliedRollout, long repliedVersion) {

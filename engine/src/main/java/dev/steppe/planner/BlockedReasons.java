@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Derives from a plan draft which changes may unblock the groups that found no node; see {@code engine/docs/jobs/queue.md},
- * Blocked evaluations.
+ * Derives from a plan draft which changes may unblock the groups that found no node; see
+ * {@code engine/docs/jobs/queue.md}, Blocked evaluations.
  */
 final class BlockedReasons {
     private BlockedReasons() {}
@@ -34,7 +34,7 @@ final class BlockedReasons {
                         .distinct()
                         .sorted()
                         .toList(),
-                draft.needsLessThanItAsks() ? Resources.NONE : least(draft.failedTerms()));
+                draft.needsLessThanRequested() ? Resources.NONE : least(draft.failedTerms()));
     }
 
     /** The minimum of free resources that could help any of the groups; nothing if a group may preempt. */

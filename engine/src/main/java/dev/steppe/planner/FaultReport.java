@@ -62,7 +62,8 @@ final class FaultReport {
             readyCount += view.nodeAt(ordinal).isReady() ? 1 : 0;
         }
         long liveCount = view.allocationsOfJob(job.key()).stream()
-                .filter(one -> !one.isTerminal() && one.slot().group().equals(group.name()))
+                .filter(allocation ->
+                        !allocation.isTerminal() && allocation.slot().group().equals(group.name()))
                 .count();
         int wantedCount = job.spec().type().isOnEveryNode() ? readyCount : group.count();
         TreeMap<String, Integer> reasons = new TreeMap<>();

@@ -26,19 +26,19 @@ public record FeasibleNodeReader(ConditionParser conditionParser) implements Nod
     }
 
     @Override
-    public Predicate<DeviceGroup> devices(DeviceAsk ask) {
-        return DeviceMatch.of(ask, conditionParser)::isMetBy;
+    public Predicate<DeviceGroup> devices(DeviceAsk request) {
+        return DeviceMatch.of(request, conditionParser)::isMetBy;
     }
 
     @Override
-    public Predicate<DeviceGroup.Instance> instances(DeviceAsk ask) {
-        return DeviceMatch.of(ask, conditionParser)::allows;
+    public Predicate<DeviceGroup.Instance> instances(DeviceAsk request) {
+        return DeviceMatch.of(request, conditionParser)::allows;
     }
 
     @Override
     public Predicate<DeviceGroup> deviceCondition(Constraint condition) {
-        DeviceAsk ask = new DeviceAsk("", 1, 0, List.of(), List.of(new Affinity(condition, 1)));
-        DeviceMatch match = DeviceMatch.of(ask, conditionParser);
+        DeviceAsk request = new DeviceAsk("", 1, 0, List.of(), List.of(new Affinity(condition, 1)));
+        DeviceMatch match = DeviceMatch.of(request, conditionParser);
         return group -> match.matchedWeight(group) > 0;
     }
 }

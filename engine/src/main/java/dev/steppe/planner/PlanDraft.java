@@ -29,7 +29,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the plan of one attempt; see {@code engine/docs/reference/evaluations.md}, Plans. Used once, with the planner's search.
+ * Builds the plan of one attempt; see {@code engine/docs/reference/evaluations.md}, Plans. Used once, with the
+ * planner's search.
  */
 final class PlanDraft {
     private final ProposedState proposal;
@@ -57,7 +58,7 @@ final class PlanDraft {
     private long sizeBytes;
     private String lastGroup = "";
     private long planVersion = -1;
-    private boolean needsLessThanItAsks;
+    private boolean needsLessThanRequested;
     private @Nullable GroupContext lastPlacementTerms;
 
     /** Provides the placement terms of a planner. */
@@ -120,13 +121,13 @@ final class PlanDraft {
     /** Places the wanted allocations in at most {@code rowsLeft} rows; none if the stops did not fit into the plan. */
     void place(List<Placement> wanted, int rowsLeft) {
         int left = hasMore ? 0 : rowsLeft;
-        for (Placement one : wanted) {
-            int rows = one.stop() == null ? 1 : 2;
+        for (Placement placement : wanted) {
+            int rows = placement.stop() == null ? 1 : 2;
             if (rows > left) {
                 hasMore = true;
                 return;
             }
-            left -= place(one) ? rows : 0;
+            left -= place(placement) ? rows : 0;
             if (hasMore || !isSure()) {
                 return;
             }
@@ -309,7 +310,7 @@ final class PlanDraft {
      */
     private void countUnplaced(Placement wanted) {
         unplaced.merge(wanted.group(), 1, Integer::sum);
-        needsLessThanItAsks |= wanted.stop() != null;
+        needsLessThanRequested |= wanted.stop() != null;
         AllocationId previous = wanted.previous();
         if (wanted.rescheduled() && previous != null && sizeBytes + PlanSize.ROW_BYTES <= limits.bytesMax()) {
             sizeBytes += PlanSize.ROW_BYTES;
@@ -373,8 +374,8 @@ final class PlanDraft {
     }
 
     /**
-     * The nodes that are treated specially for this allocation; see {@code engine/docs/jobs/rescheduling.md}, Choosing a
-     * node.
+     * The nodes that are treated specially for this allocation; see {@code engine/docs/jobs/rescheduling.md}, Choosing
+     * a node.
      */
     private Wish.Where where(Placement wanted, GroupContext now) {
         if (!wanted.onlyNodeId().isEmpty()) {
@@ -423,25 +424,25 @@ final class PlanDraft {
 
     /** Frees the resources of a stopped allocation; null if it held none. */
     private @Nullable Allocation free(AllocationId id) {
-        Allocation one = proposal.view().allocation(id);
-        if (one == null) {
+        Allocation allocation = proposal.view().allocation(id);
+        if (allocation == null) {
             throw Invariant.broken("an allocation that is to be stopped is not there", id.toString());
         }
-        if (one.isTerminal() || proposal.isStopped(id)) {
+        if (allocation.isTerminal() || proposal.isStopped(id)) {
             return null;
         }
-        search.stop(one);
-        return one;
+        search.stop(allocation);
+        return allocation;
     }
 
     /** Removes all placements and the stops that depend on them, because an all-at-once plan is incomplete. */
-    void dropPlaces(List<Plan.Stop> lasting) {
+    void dropPlaces(List<Plan.Stop> permanentStops) {
         places.forEach(place -> dropped.merge(place.group(), 1, Integer::sum));
         places.clear();
         sizeBytes = 0;
         evictions.clear();
         preemptions.clear();
-        stops.retainAll(new HashSet<>(lasting));
+        stops.retainAll(new HashSet<>(permanentStops));
     }
 
     /** The groups that found no node, by name. */
@@ -463,8 +464,8 @@ final class PlanDraft {
 
     /** The verdicts of all nodes when the first allocation of the group found no node; empty if all were placed. */
     List<NodeVerdict> verdicts(String group) {
-        FleetVerdicts asked = failures.get(group);
-        return asked == null ? List.of() : asked.verdicts();
+        FleetVerdicts requested = failures.get(group);
+        return requested == null ? List.of() : requested.verdicts();
     }
 
     /** The first node without capacity among those where an allocation must run on that very node; empty if none. */
@@ -476,8 +477,8 @@ final class PlanDraft {
      * Whether a replacement found no node. It would free its predecessor's resources, so less free capacity than it
      * requests may help.
      */
-    boolean needsLessThanItAsks() {
-        return needsLessThanItAsks;
+    boolean needsLessThanRequested() {
+        return needsLessThanRequested;
     }
 
     /** Whether the result does not depend on the plans in flight. */

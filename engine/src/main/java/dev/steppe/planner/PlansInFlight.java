@@ -51,9 +51,9 @@ final class PlansInFlight {
 
     /** Records that the evaluation's plan is in the entry at {@code index}, in full or in part. */
     void committed(long evalId, long index) {
-        for (Submitted one : plans) {
-            if (one.plan.evalId() == evalId) {
-                one.entryIndex = index;
+        for (Submitted plan : plans) {
+            if (plan.plan.evalId() == evalId) {
+                plan.entryIndex = index;
                 hasNewEntry = true;
             }
         }
@@ -69,7 +69,7 @@ final class PlansInFlight {
         settledView = view;
         hasNewEntry = false;
         boolean isAnySettled =
-                plans.removeIf(one -> view.index() >= one.entryIndex || (isNewView && one.isOutdatedBy(view)));
+                plans.removeIf(plan -> view.index() >= plan.entryIndex || (isNewView && plan.isOutdatedBy(view)));
         if (isAnySettled) {
             count();
         }
@@ -78,14 +78,14 @@ final class PlansInFlight {
 
     /** Removes the evaluation's plan, of which nothing will be committed; returns whether it was present. */
     boolean remove(long evalId) {
-        boolean isRemoved = plans.removeIf(one -> one.plan.evalId() == evalId);
+        boolean isRemoved = plans.removeIf(plan -> plan.plan.evalId() == evalId);
         count();
         return isRemoved;
     }
 
     private void count() {
         rowCount = 0;
-        plans.forEach(one -> rowCount += one.placed.size());
+        plans.forEach(plan -> rowCount += plan.placed.size());
     }
 
     /** The number of allocations that the plans place. */
@@ -108,6 +108,6 @@ final class PlansInFlight {
 
     /** Visits each allocation in the order of placement. */
     void forEach(Consumer<Allocation> action) {
-        plans.forEach(one -> one.placed.forEach(action));
+        plans.forEach(plan -> plan.placed.forEach(action));
     }
 }

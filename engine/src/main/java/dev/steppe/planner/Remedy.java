@@ -18,8 +18,8 @@ public record Remedy(String nodeId, Resources less, List<String> conditions) {
         conditions = List.copyOf(conditions);
     }
 
-    /** The remedy as a sentence. */
-    public String sentence() {
+    /** The remedy as a message. */
+    public String message() {
         StringBuilder change = new StringBuilder();
         if (!conditions.isEmpty()) {
             change.append(conditions.size() == 1 ? "without the condition " : "without the conditions ")

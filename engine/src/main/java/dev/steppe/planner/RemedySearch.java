@@ -97,8 +97,8 @@ final class RemedySearch {
             }
         }
         return nodesByConditions.entrySet().stream()
-                .sorted(Comparator.comparingInt(one -> one.getKey().size()))
-                .map(one -> remedy(one.getKey(), one.getValue()))
+                .sorted(Comparator.comparingInt(entry -> entry.getKey().size()))
+                .map(entry -> remedy(entry.getKey(), entry.getValue()))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -146,8 +146,9 @@ final class RemedySearch {
                 group.withTasks(tasks).withConstraints(without(group.constraints(), constraints)),
                 proposal.view());
         relaxed.use(proposal, 0);
-        List<String> written =
-                constraints.stream().map(one -> one.toString().strip()).toList();
+        List<String> written = constraints.stream()
+                .map(constraint -> constraint.toString().strip())
+                .toList();
         Wish request = groupContext.request(0, Wish.Where.ANYWHERE, false);
         Remedy fallback = null;
         for (String nodeId : nodeIds) {
@@ -165,6 +166,6 @@ final class RemedySearch {
     }
 
     private static List<Constraint> without(List<Constraint> all, List<Constraint> some) {
-        return all.stream().filter(one -> !some.contains(one)).toList();
+        return all.stream().filter(constraint -> !some.contains(constraint)).toList();
     }
 }

@@ -34,9 +34,9 @@ final class SystemNodeCheck implements NodeCheck {
     @Override
     public void free(List<Plan.Stop> stops) {
         for (Plan.Stop stop : stops) {
-            Allocation one = proposal.view().allocation(stop.id());
-            if (one != null && !one.isTerminal() && !proposal.isStopped(stop.id())) {
-                search.stop(one);
+            Allocation allocation = proposal.view().allocation(stop.id());
+            if (allocation != null && !allocation.isTerminal() && !proposal.isStopped(stop.id())) {
+                search.stop(allocation);
             }
         }
     }

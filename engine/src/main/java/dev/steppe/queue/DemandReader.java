@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Derives the demands of a waiter from its blocked evaluation and its job, and answers which nodes are feasible for
  * them. Caches parsed constraints. Owned by {@link JobQueue}.
  *
- * <p>An answer may be too generous, which costs a planner's attempt, but never too strict, which would lose a wake-up.
+ * <p>A response may be too generous, which costs a planner's attempt, but never too strict, which would lose a wake-up.
  */
 final class DemandReader {
     private static final int REQUIREMENT_SETS_MAX = 16_384;

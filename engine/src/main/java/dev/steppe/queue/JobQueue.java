@@ -60,7 +60,7 @@ public final class JobQueue {
     }
 
     /**
-     * The job of a blocked evaluation begins to wait, or waits again after a planner's answer.
+     * The job of a blocked evaluation begins to wait, or waits again after a planner's response.
      *
      * @param failedUnder the claims under which that planner placed nothing; null if it did, or if none was woken
      */

@@ -78,26 +78,26 @@ final class AssignableResources {
         if (needs.isEverywhere()) {
             return isAtLimit ? TOO_MANY_ALLOCATIONS : needs.everywhere();
         }
-        NodeOffer answer = ofParts(ordinal, gone, allocationsMax == 0, number);
-        return isAtLimit && answer instanceof NodeOffer.Given ? TOO_MANY_ALLOCATIONS : answer;
+        NodeOffer result = ofParts(ordinal, gone, allocationsMax == 0, number);
+        return isAtLimit && result instanceof NodeOffer.Given ? TOO_MANY_ALLOCATIONS : result;
     }
 
     private NodeOffer ofParts(int ordinal, List<Allocation> gone, boolean isUnbounded, int number) {
         List<Allocation> shuttingDown = attempt.proposal().shuttingDownOn(ordinal);
         if (fragments != null && isUnbounded && gone.isEmpty() && needs.isDevicesOnly()) {
-            NodeOffer answer = needs.on(fragments.devicesOn(ordinal));
-            if (answer instanceof NodeOffer.Given || shuttingDown.isEmpty()) {
-                return answer;
+            NodeOffer result = needs.on(fragments.devicesOn(ordinal));
+            if (result instanceof NodeOffer.Given || shuttingDown.isEmpty()) {
+                return result;
             }
         }
         List<Allocation> live = attempt.proposal().liveOn(ordinal);
         live.removeAll(gone);
         Node node = nodeAt(ordinal);
-        NodeOffer answer = needs.on(node, Occupancy.of(node, live, shuttingDown), seed(number));
-        boolean isStillHeld = answer instanceof NodeOffer.Missing
+        NodeOffer result = needs.on(node, Occupancy.of(node, live, shuttingDown), seed(number));
+        boolean isStillHeld = result instanceof NodeOffer.Missing
                 && !shuttingDown.isEmpty()
                 && needs.on(node, Occupancy.of(node, live, List.of()), seed(number)) instanceof NodeOffer.Given;
-        return isStillHeld ? new NodeOffer.Missing(((NodeOffer.Missing) answer).what() + STILL_HELD) : answer;
+        return isStillHeld ? new NodeOffer.Missing(((NodeOffer.Missing) result).what() + STILL_HELD) : result;
     }
 
     /** Where the search for dynamic ports begins; differs between the names of a group. */

@@ -16,7 +16,7 @@ final class CandidateCache {
 
     private final CandidateEvaluator candidates;
     private CellCandidates[] cells = {}; // by grid
-    private boolean isAsked;
+    private boolean isRequested;
     private int best;
     private int bestFullness;
 
@@ -27,7 +27,7 @@ final class CandidateCache {
 
     /** Discards everything, because nodes may have changed or become available again. */
     void forget() {
-        isAsked = false;
+        isRequested = false;
     }
 
     /** Removes a node that is no longer available; does nothing if it was not a candidate. */
@@ -39,7 +39,7 @@ final class CandidateCache {
 
     /** The best node, {@link #NONE} or {@link #UNKNOWN}. */
     int best() {
-        if (!isAsked) {
+        if (!isRequested) {
             return UNKNOWN;
         }
         compare();
@@ -60,12 +60,12 @@ final class CandidateCache {
         if (cells.length != gridCount) {
             cells = new CellCandidates[gridCount];
             Arrays.setAll(cells, unused -> new CellCandidates(candidates));
-        } else if (!isAsked) {
+        } else if (!isRequested) {
             for (CellCandidates cellCandidates : cells) {
                 cellCandidates.forget();
             }
         }
-        isAsked = true;
+        isRequested = true;
         compare();
     }
 
@@ -105,7 +105,7 @@ final class CandidateCache {
         }
     }
 
-    private boolean isBetter(int one, int other) {
-        return candidates.isEmptiestFirst() ? one < other : one > other;
+    private boolean isBetter(int left, int right) {
+        return candidates.isEmptiestFirst() ? left < right : left > right;
     }
 }

@@ -20,16 +20,16 @@ final class CellIterator {
     private double cost;
 
     /** Starts a search; the next call of {@link #next} returns the most promising cell of the grid. */
-    void begin(CapacityGrid grid, int askCpuMhz, int askMemoryMb, boolean emptiestFirst) {
+    void begin(CapacityGrid grid, int requestedCpuMhz, int requestedMemoryMb, boolean emptiestFirst) {
         isEmptiestFirst = emptiestFirst;
         corner = emptiestFirst ? 1 : 0;
         int sign = emptiestFirst ? -1 : 1;
-        cpuWeight = sign * CapacityScale.shrink(askCpuMhz, grid.cpuMhz());
-        memoryWeight = sign * CapacityScale.shrink(askMemoryMb, grid.memoryMb());
-        int column = CapacityScale.stepOf(askMemoryMb, grid.memoryMb());
+        cpuWeight = sign * CapacityScale.shrink(requestedCpuMhz, grid.cpuMhz());
+        memoryWeight = sign * CapacityScale.shrink(requestedMemoryMb, grid.memoryMb());
+        int column = CapacityScale.stepOf(requestedMemoryMb, grid.memoryMb());
         leastMemoryCost = memoryWeight * CapacityScale.power(emptiestFirst ? STEPS : column);
         unvisitedRows = 0;
-        for (long rows = grid.filledRows() & (-1L << CapacityScale.stepOf(askCpuMhz, grid.cpuMhz()));
+        for (long rows = grid.filledRows() & (-1L << CapacityScale.stepOf(requestedCpuMhz, grid.cpuMhz()));
                 rows != 0;
                 rows &= rows - 1) {
             int row = Long.numberOfTrailingZeros(rows);

@@ -9,8 +9,9 @@ import dev.steppe.rank.score.FitScore;
 import dev.steppe.state.proposal.ProposedState;
 
 /**
- * The policies {@code binpack} and {@code spread} as scorers; see {@code engine/docs/reference/scoring.md}, Algorithms. They add
- * up the live allocations of the node; the search computes the same scores from its columns. Stateless, any thread.
+ * The policies {@code binpack} and {@code spread} as scorers; see {@code engine/docs/reference/scoring.md}, Algorithms.
+ * They add up the live allocations of the node; the search computes the same scores from its columns. Stateless, any
+ * thread.
  */
 public final class FitPolicy implements Scorer {
     /** Prefers full nodes. */
@@ -41,9 +42,9 @@ public final class FitPolicy implements Scorer {
         int coreMhz = node.node().equipment().cores().coreMhz();
         int leftCpuMhz = capacity.cpuMhz() - requested.cpuMhz() - coreCount * coreMhz;
         int leftMemoryMb = capacity.memoryMb() - requested.memoryMb();
-        for (Allocation one : proposal.liveOn(node.ordinal())) {
-            leftCpuMhz -= one.resources().cpuMhz();
-            leftMemoryMb -= one.resources().memoryMb();
+        for (Allocation allocation : proposal.liveOn(node.ordinal())) {
+            leftCpuMhz -= allocation.resources().cpuMhz();
+            leftMemoryMb -= allocation.resources().memoryMb();
         }
         return of(algorithm, FitScore.of(leftCpuMhz, capacity.cpuMhz(), leftMemoryMb, capacity.memoryMb()));
     }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The request of one group of a version, and all terms that score nodes for it on one {@link ProposedState}; see
- * {@code engine/docs/reference/scoring.md}. Reused for all allocations of the group; every placement and stop must be reported to
- * it. Owned by one {@link PlacementSearch}.
+ * {@code engine/docs/reference/scoring.md}. Reused for all allocations of the group; every placement and stop must be
+ * reported to it. Owned by one {@link PlacementSearch}.
  *
  * <p>Most nodes differ only in fullness: they have no allocation of the group and no penalty, and the group has no
  * preferences. Checking this costs one look-up in {@link #releaseMarks}.
@@ -121,7 +121,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private @Nullable EquivalenceSearch newEquivalenceSearch() {
         boolean isByClass = fragments == null
                 && attempt.scorers().isEmpty()
-                && !needs.asksForParts()
+                && !needs.requestsParts()
                 && (affinity == null || affinity.isShared())
                 && (spread == null || spread.isShared());
         List<ScoreClass> all = isByClass ? ScoreClass.of(attempt.nodes(), affinity, spread) : List.of();
@@ -141,35 +141,38 @@ final class GroupTerms implements NodeSearch.Judge {
     private void count() {
         SpreadTerm shares = spread;
         if (shares != null) {
-            for (Allocation one : attempt.proposal().view().allocationsOfJob(version.key())) {
-                NodeRow node = one.isTerminal() || !isOfGroup(one) || !isSpreadWith(one) ? null : nodeOf(one);
+            for (Allocation allocation : attempt.proposal().view().allocationsOfJob(version.key())) {
+                NodeRow node = allocation.isTerminal() || !isOfGroup(allocation) || !isSpreadWith(allocation)
+                        ? null
+                        : nodeOf(allocation);
                 if (node != null) {
                     shares.addExisting(node.ordinal(), attempt.nodes().nodeClass(node.ordinal()));
                 }
             }
         }
-        for (Allocation one : attempt.proposal().liveOf(version.key())) {
-            NodeRow node = nodeOf(one);
+        for (Allocation allocation : attempt.proposal().liveOf(version.key())) {
+            NodeRow node = nodeOf(allocation);
             if (node != null) {
-                change(one, node.ordinal(), 1);
+                change(allocation, node.ordinal(), 1);
             }
         }
     }
 
-    private @Nullable NodeRow nodeOf(Allocation one) {
-        return attempt.proposal().view().node(one.nodeId());
+    private @Nullable NodeRow nodeOf(Allocation allocation) {
+        return attempt.proposal().view().node(allocation.nodeId());
     }
 
-    private boolean isOfGroup(Allocation one) {
-        return one.slot().group().equals(group.name()) && one.slot().job().equals(version.key());
+    private boolean isOfGroup(Allocation allocation) {
+        return allocation.slot().group().equals(group.name())
+                && allocation.slot().job().equals(version.key());
     }
 
     /**
      * Whether the allocation counts for the spread of this request. Canaries and the allocations that they will replace
      * are spread separately, as only one of the two sets will remain.
      */
-    private boolean isSpreadWith(Allocation one) {
-        Allocation.Origin origin = one.origin();
+    private boolean isSpreadWith(Allocation allocation) {
+        Allocation.Origin origin = allocation.origin();
         return isOfCanaries
                 ? origin.jobVersion() == version.version()
                         && origin.jobCreateIndex() == version.indexes().createIndex()
@@ -267,8 +270,8 @@ final class GroupTerms implements NodeSearch.Judge {
         return assignable.on(ordinal, gone, request.ordinal());
     }
 
-    /** Records that the plan adds {@code one} to the node (+1) or removes it (-1). */
-    void change(Allocation one, int ordinal, int more) {
+    /** Records that the plan adds {@code allocation} to the node (+1) or removes it (-1). */
+    void change(Allocation allocation, int ordinal, int more) {
         PreemptionSelector others = preemptionSelector;
         if (others != null) {
             others.forget(ordinal);
@@ -278,8 +281,8 @@ final class GroupTerms implements NodeSearch.Judge {
         }
         EquivalenceSearch search = equivalenceSearch;
         boolean hadAllocations = hasAllocations(ordinal);
-        if (!version.spec().type().isOnEveryNode() && isOfGroup(one)) {
-            changeOwn(ordinal, more, isSpreadWith(one) ? spread : null);
+        if (!version.spec().type().isOnEveryNode() && isOfGroup(allocation)) {
+            changeOwn(ordinal, more, isSpreadWith(allocation) ? spread : null);
         }
         if (search != null && more < 0) {
             search.forget(); // An allocation that the plan stops may have blocked other nodes as well.
@@ -488,23 +491,23 @@ final class GroupTerms implements NodeSearch.Judge {
         boolean isPolicyReplaced = false;
         List<Scorer> scorers = attempt.scorers();
         for (int i = 0; i < scorers.size(); i++) {
-            Scorer one = scorers.get(i);
-            int value = termOf(one, ordinal);
+            Scorer scorer = scorers.get(i);
+            int value = termOf(scorer, ordinal);
             addIfPresent(
-                    one.name(),
+                    scorer.name(),
                     value == Scorer.ABSENT ? value : Math.max(-Millionths.ONE, Math.min(Millionths.ONE, value)));
-            isPolicyReplaced |= one.name().equals(Scorer.POLICY) && value != Scorer.ABSENT;
+            isPolicyReplaced |= scorer.name().equals(Scorer.POLICY) && value != Scorer.ABSENT;
         }
         return isPolicyReplaced;
     }
 
-    private int termOf(Scorer one, int ordinal) {
+    private int termOf(Scorer scorer, int ordinal) {
         try {
-            return one.score(request, attempt.proposal().view().nodeAt(ordinal), attempt.proposal());
+            return scorer.score(request, attempt.proposal().view().nodeAt(ordinal), attempt.proposal());
         } catch (InvariantBroken e) {
             throw e;
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
-            throw new ScorerException(one, e);
+            throw new ScorerException(scorer, e);
         }
     }
 }

@@ -6,7 +6,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Nodes by free capacity, for queries such as "the fullest node that fits this request" at a cost that hardly grows
- * with the fleet. Owned by one planner; allocates nothing after warm-up. See {@code engine/docs/reference/scoring.md}, Search.
+ * with the fleet. Owned by one planner; allocates nothing after warm-up. See {@code engine/docs/reference/scoring.md},
+ * Search.
  *
  * <p>Nodes of similar capacity share a {@link CapacityGrid}. A search visits its cells from the most promising one on,
  * and the nodes of a cell by class and ordinal, until it has enough candidates. The result is therefore within one cell
@@ -55,14 +56,14 @@ final class NodeIndex {
      *
      * @param optionsMax number of candidates to collect from one cell
      */
-    void search(int askCpuMhz, int askMemoryMb, int optionsMax, CandidateCache candidateCache) {
+    void search(int requestedCpuMhz, int requestedMemoryMb, int optionsMax, CandidateCache candidateCache) {
         CandidateEvaluator candidates = candidateCache.candidates();
         candidateCache.open(grids.size());
         for (int i = 0; i < grids.size(); i++) {
             CellCandidates cellCandidates = candidateCache.cell(i);
             if (candidateCache.mayHaveBetter(cellCandidates)) {
                 CapacityGrid grid = grids.get(i);
-                order.begin(grid, askCpuMhz, askMemoryMb, candidates.isEmptiestFirst());
+                order.begin(grid, requestedCpuMhz, requestedMemoryMb, candidates.isEmptiestFirst());
                 cellCandidates.resume(order);
                 fill(cellCandidates, grid, optionsMax, candidateCache);
                 candidateCache.offer(cellCandidates);

@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds nodes for the allocations of one plan after another; see {@code engine/docs/reference/scoring.md}. Owned by one planner.
+ * Finds nodes for the allocations of one plan after another; see {@code engine/docs/reference/scoring.md}. Owned by one
+ * planner.
  *
  * <p>In a small fleet, and where every node must be scored individually, the search visits all ready, feasible nodes
  * that fit, so its result is optimal: amounts and scores come from columns, and the detailed {@link NodeOffer} is
@@ -339,10 +340,10 @@ public final class PlacementSearch {
         }
     }
 
-    private void change(Allocation one, int ordinal, int more) {
+    private void change(Allocation allocation, int ordinal, int more) {
         fragments.touch(ordinal);
         for (int i = 0; i < groups.size(); i++) {
-            groups.get(i).change(one, ordinal, more);
+            groups.get(i).change(allocation, ordinal, more);
         }
     }
 

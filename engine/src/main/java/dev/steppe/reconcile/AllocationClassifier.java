@@ -50,14 +50,15 @@ final class AllocationClassifier {
     }
 
     /** The policies of the version that it runs; of the current version if that one is not stored. */
-    GroupPolicies policiesOf(Allocation one) {
-        return groupOf(one).map(TaskGroup::policies).orElse(GroupPolicies.OF_SERVICE);
+    GroupPolicies policiesOf(Allocation allocation) {
+        return groupOf(allocation).map(TaskGroup::policies).orElse(GroupPolicies.OF_SERVICE);
     }
 
     /** The group in the version that it runs; in the current version if that one is not stored. */
-    Optional<TaskGroup> groupOf(Allocation one) {
+    Optional<TaskGroup> groupOf(Allocation allocation) {
         return groups.computeIfAbsent(
-                one.origin(), unused -> groupIn(reconcileInput.versionOf(one)).or(() -> groupIn(reconcileInput.job())));
+                allocation.origin(),
+                unused -> groupIn(reconcileInput.versionOf(allocation)).or(() -> groupIn(reconcileInput.job())));
     }
 
     private Optional<TaskGroup> groupIn(@Nullable JobVersion version) {
@@ -65,47 +66,47 @@ final class AllocationClassifier {
     }
 
     /** Classifies an allocation; the first matching rule applies. */
-    Category of(Allocation one) {
-        Allocation.Status status = one.status();
+    Category of(Allocation allocation) {
+        Allocation.Status status = allocation.status();
         ClientStatus client = status.client();
         boolean mayReconnect =
                 client == ClientStatus.UNKNOWN || client == ClientStatus.RUNNING || client == ClientStatus.FAILED;
-        if (mayReconnect && DisconnectTimeouts.hasToReconnect(one)) {
+        if (mayReconnect && DisconnectTimeouts.hasToReconnect(allocation)) {
             if (client == ClientStatus.FAILED) {
                 return status.desired() == DesiredStatus.RUN ? Category.RECONNECTING : Category.IGNORED;
             }
-            return ofLive(one, true);
+            return ofLive(allocation, true);
         }
-        if (one.isServerTerminal() && one.history().transition().migrateDisablePlacement()) {
+        if (allocation.isServerTerminal() && allocation.history().transition().migrateDisablePlacement()) {
             return Category.UNTAINTED;
         }
-        if (one.isServerTerminal()) {
+        if (allocation.isServerTerminal()) {
             return Category.IGNORED;
         }
         if (client.isTerminal()) {
-            boolean isLeaving =
-                    one.origin().canary() && one.history().transition().migrate();
+            boolean isLeaving = allocation.origin().canary()
+                    && allocation.history().transition().migrate();
             return isLeaving ? Category.MIGRATING : Category.UNTAINTED;
         }
-        return ofLive(one, false);
+        return ofLive(allocation, false);
     }
 
-    private Category ofLive(Allocation one, boolean reconnects) {
-        if (isExpired(one)) {
+    private Category ofLive(Allocation allocation, boolean reconnects) {
+        if (isExpired(allocation)) {
             return Category.EXPIRING;
         }
-        NodeRow node = reconcileInput.nodes().node(one.nodeId());
+        NodeRow node = reconcileInput.nodes().node(allocation.nodeId());
         boolean isDisconnected = node != null && node.status() == NodeStatus.DISCONNECTED;
         if (isDisconnected) {
-            return ofDisconnected(one);
+            return ofDisconnected(allocation);
         }
-        if (one.history().transition().migrate()) {
+        if (allocation.history().transition().migrate()) {
             return Category.MIGRATING;
         }
         if (node == null) {
             return Category.LOST;
         }
-        return node.status() == NodeStatus.DOWN ? ofDown(one) : ofConnected(node, reconnects);
+        return node.status() == NodeStatus.DOWN ? ofDown(allocation) : ofConnected(node, reconnects);
     }
 
     private static Category ofConnected(NodeRow node, boolean reconnects) {
@@ -113,20 +114,20 @@ final class AllocationClassifier {
         return reconnects && !isTainted ? Category.RECONNECTING : Category.UNTAINTED;
     }
 
-    private Category ofDisconnected(Allocation one) {
-        if (one.status().client() == ClientStatus.UNKNOWN) {
+    private Category ofDisconnected(Allocation allocation) {
+        if (allocation.status().client() == ClientStatus.UNKNOWN) {
             return Category.UNTAINTED;
         }
-        boolean isWaitedFor = one.status().client() != ClientStatus.PENDING
-                && policiesOf(one).disconnect().lostAfterMs() > 0;
+        boolean isWaitedFor = allocation.status().client() != ClientStatus.PENDING
+                && policiesOf(allocation).disconnect().lostAfterMs() > 0;
         return isWaitedFor ? Category.DISCONNECTING : Category.LOST;
     }
 
-    private Category ofDown(Allocation one) {
-        if (policiesOf(one).disconnect().replace()) {
+    private Category ofDown(Allocation allocation) {
+        if (policiesOf(allocation).disconnect().replace()) {
             return Category.LOST;
         }
-        return switch (one.status().client()) {
+        return switch (allocation.status().client()) {
             case UNKNOWN -> Category.UNTAINTED;
             case RUNNING -> Category.DISCONNECTING;
             default -> Category.LOST;
@@ -134,15 +135,15 @@ final class AllocationClassifier {
     }
 
     /** Whether this evaluation is the allocation's follow-up. */
-    boolean isFollowUpOf(Allocation one) {
-        long followUpId = one.history().followUpEvalId();
+    boolean isFollowUpOf(Allocation allocation) {
+        long followUpId = allocation.history().followUpEvalId();
         return followUpId != 0 && followUpId == reconcileInput.evaluation().id();
     }
 
     /** Whether its disconnect timeout is over, or is the reason for this evaluation. */
-    private boolean isExpired(Allocation one) {
-        Disconnect policy = policiesOf(one).disconnect();
-        boolean isLastLook = isFollowUpOf(one);
-        return DisconnectTimeouts.isOver(one, policy, reconcileInput.nowMs() + (isLastLook ? EARLY_MAX_MS : 0));
+    private boolean isExpired(Allocation allocation) {
+        Disconnect policy = policiesOf(allocation).disconnect();
+        boolean isLastLook = isFollowUpOf(allocation);
+        return DisconnectTimeouts.isOver(allocation, policy, reconcileInput.nowMs() + (isLastLook ? EARLY_MAX_MS : 0));
     }
 }

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deployment state of a job's current version; see {@code engine/docs/jobs/deployments.md}, Success and cancellation. A
- * pending deployment of another version belongs to a staged version and is ignored.
+ * The deployment state of a job's current version; see {@code engine/docs/jobs/deployments.md}, Success and
+ * cancellation. A pending deployment of another version belongs to a staged version and is ignored.
  *
  * @param current latest deployment of the current version unless it succeeded; null if there is none
  * @param others the other deployments of the job, without those of staged versions
@@ -26,12 +26,12 @@ record DeploymentContext(
         Deployment latest = null;
         List<Deployment> others = new ArrayList<>();
         long cancelId = 0;
-        for (Deployment one : deployments) {
-            if (job != null && !job.stopped() && isOf(job, one)) {
-                latest = one;
-            } else if (one.status() != DeploymentStatus.PENDING) {
-                others.add(one);
-                cancelId = one.status().isActive() ? one.id() : cancelId;
+        for (Deployment deployment : deployments) {
+            if (job != null && !job.stopped() && isOf(job, deployment)) {
+                latest = deployment;
+            } else if (deployment.status() != DeploymentStatus.PENDING) {
+                others.add(deployment);
+                cancelId = deployment.status().isActive() ? deployment.id() : cancelId;
             }
         }
         if (job == null || latest == null || latest.status() == DeploymentStatus.SUCCESSFUL) {
@@ -49,31 +49,32 @@ record DeploymentContext(
     /** The deployment of the current version if it is active, else null. */
     @Nullable
     public Deployment active() {
-        Deployment one = current;
-        return one != null && one.status().isActive() ? one : null;
+        Deployment deployment = current;
+        return deployment != null && deployment.status().isActive() ? deployment : null;
     }
 
     /** Whether the current version is paused by an operator or by its multiregion rollout. */
     public boolean isPaused() {
-        Deployment one = current;
-        return one != null && (one.status() == DeploymentStatus.PAUSED || one.status() == DeploymentStatus.PENDING);
+        Deployment deployment = current;
+        return deployment != null
+                && (deployment.status() == DeploymentStatus.PAUSED || deployment.status() == DeploymentStatus.PENDING);
     }
 
     /** Whether the deployment of the current version failed. */
     public boolean isFailed() {
-        Deployment one = current;
-        return one != null && (one.status() == DeploymentStatus.FAILED || isHalted);
+        Deployment deployment = current;
+        return deployment != null && (deployment.status() == DeploymentStatus.FAILED || isHalted);
     }
 
     /**
      * The state of a group in the deployment of the current version; null if the deployment does not include the group.
      */
     Deployment.@Nullable GroupState groupState(String group) {
-        Deployment one = current;
-        if (one == null) {
+        Deployment deployment = current;
+        if (deployment == null) {
             return null;
         }
-        for (Deployment.GroupState state : one.groups()) {
+        for (Deployment.GroupState state : deployment.groups()) {
             if (state.group().equals(group)) {
                 return state;
             }

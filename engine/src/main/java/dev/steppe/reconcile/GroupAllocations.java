@@ -23,12 +23,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The allocations of one group, sorted by what happens to them; see {@code engine/docs/internals/reconciliation.md}, Steps. Also
- * stops lost and surplus allocations. Used once.
+ * The allocations of one group, sorted by what happens to them; see {@code engine/docs/internals/reconciliation.md},
+ * Steps. Also stops lost and surplus allocations. Used once.
  */
 final class GroupAllocations {
-    static final Comparator<Allocation> BY_ORDINAL =
-            Comparator.comparingInt((Allocation one) -> one.slot().ordinal()).thenComparing(Allocation::id);
+    static final Comparator<Allocation> BY_ORDINAL = Comparator.comparingInt(
+                    (Allocation allocation) -> allocation.slot().ordinal())
+            .thenComparing(Allocation::id);
 
     final Map<AllocationId, Allocation> untainted;
     final Map<AllocationId, Allocation> migrating;
@@ -111,16 +112,16 @@ final class GroupAllocations {
         if (isEmptyGroup) {
             return;
         }
-        for (Allocation one : allocations) {
-            if (isRelevant(one)) {
-                all.put(one.id(), one);
+        for (Allocation allocation : allocations) {
+            if (isRelevant(allocation)) {
+                all.put(allocation.id(), allocation);
             }
         }
         stopOldCanaries();
         findCanaries();
-        for (Allocation one : all.values()) {
-            hasCurrent |= isCurrent(one);
-            sort(one);
+        for (Allocation allocation : all.values()) {
+            hasCurrent |= isCurrent(allocation);
+            sort(allocation);
         }
         Deployment active = deploymentContext.active();
         takeSplit(split(active, List.copyOf(untainted.values()), false), untainted);
@@ -155,27 +156,28 @@ final class GroupAllocations {
         return known;
     }
 
-    boolean isCurrent(Allocation one) {
-        return one.origin().jobVersion() == job.version() && isSameIncarnation(one);
+    boolean isCurrent(Allocation allocation) {
+        return allocation.origin().jobVersion() == job.version() && isSameIncarnation(allocation);
     }
 
-    private boolean isSameIncarnation(Allocation one) {
-        return one.origin().jobCreateIndex() == job.indexes().createIndex();
+    private boolean isSameIncarnation(Allocation allocation) {
+        return allocation.origin().jobCreateIndex() == job.indexes().createIndex();
     }
 
     /**
      * Filters out stopped allocations. For batch jobs, those that ended under another version stay only if they
      * succeeded, so that they are not run again.
      */
-    private boolean isRelevant(Allocation one) {
+    private boolean isRelevant(Allocation allocation) {
         if (!isBatch) {
-            return !one.isServerTerminal();
+            return !allocation.isServerTerminal();
         }
-        if (one.isServerTerminal() && one.history().transition().reschedule()) {
+        if (allocation.isServerTerminal() && allocation.history().transition().reschedule()) {
             return false;
         }
-        boolean isOver = one.isTerminal() && !isCurrent(one);
-        boolean hasSucceeded = isSameIncarnation(one) && one.status().client() == ClientStatus.COMPLETE;
+        boolean isOver = allocation.isTerminal() && !isCurrent(allocation);
+        boolean hasSucceeded =
+                isSameIncarnation(allocation) && allocation.status().client() == ClientStatus.COMPLETE;
         if (isOver && !hasSucceeded) {
             counts.ignore++;
             return false;
@@ -195,9 +197,9 @@ final class GroupAllocations {
     private void stopCanaries(Deployment givenUp) {
         for (Deployment.GroupState state : givenUp.groups()) {
             for (AllocationId id : state.canaries().placed()) {
-                Allocation one = state.canaries().promoted() ? null : all.remove(id);
-                if (one != null) {
-                    reconcileDraft.stop(one, StopReason.CANARY, 0);
+                Allocation allocation = state.canaries().promoted() ? null : all.remove(id);
+                if (allocation != null) {
+                    reconcileDraft.stop(allocation, StopReason.CANARY, 0);
                     counts.stop++;
                 }
             }
@@ -215,16 +217,17 @@ final class GroupAllocations {
         }
         for (Deployment.GroupState state : current.groups()) {
             for (AllocationId id : state.canaries().placed()) {
-                Allocation one = all.get(id);
-                AllocationClassifier.Category category =
-                        one == null ? AllocationClassifier.Category.IGNORED : allocationClassifier.of(one);
-                if (one != null && category == AllocationClassifier.Category.UNTAINTED) {
-                    canaries.put(id, one);
-                } else if (one != null
+                Allocation allocation = all.get(id);
+                AllocationClassifier.Category category = allocation == null
+                        ? AllocationClassifier.Category.IGNORED
+                        : allocationClassifier.of(allocation);
+                if (allocation != null && category == AllocationClassifier.Category.UNTAINTED) {
+                    canaries.put(id, allocation);
+                } else if (allocation != null
                         && (category == AllocationClassifier.Category.MIGRATING
                                 || category == AllocationClassifier.Category.LOST)) {
                     reconcileDraft.stop(
-                            one,
+                            allocation,
                             category == AllocationClassifier.Category.LOST ? StopReason.LOST : StopReason.MIGRATING,
                             0);
                     all.remove(id);
@@ -233,13 +236,13 @@ final class GroupAllocations {
         }
     }
 
-    private void sort(Allocation one) {
-        switch (allocationClassifier.of(one)) {
-            case UNTAINTED -> untainted.put(one.id(), one);
-            case MIGRATING -> migrating.put(one.id(), one);
-            case LOST, EXPIRING -> lost.put(one.id(), one);
-            case DISCONNECTING -> disconnecting.put(one.id(), one);
-            case RECONNECTING -> reconnecting.put(one.id(), one);
+    private void sort(Allocation allocation) {
+        switch (allocationClassifier.of(allocation)) {
+            case UNTAINTED -> untainted.put(allocation.id(), allocation);
+            case MIGRATING -> migrating.put(allocation.id(), allocation);
+            case LOST, EXPIRING -> lost.put(allocation.id(), allocation);
+            case DISCONNECTING -> disconnecting.put(allocation.id(), allocation);
+            case RECONNECTING -> reconnecting.put(allocation.id(), allocation);
             case IGNORED -> counts.ignore++;
         }
     }
@@ -263,12 +266,12 @@ final class GroupAllocations {
 
     private void reconnect() {
         Map<AllocationId, Allocation> everything = new LinkedHashMap<>();
-        allocations.forEach(one -> everything.put(one.id(), one));
-        Reconnection answer = new Reconnection(everything, job, allocationClassifier).add(reconnecting.values());
-        answer.stopped.forEach((id, reason) -> {
-            Allocation one = everything.get(id);
-            if (one != null) {
-                reconcileDraft.stop(one, reason, 0);
+        allocations.forEach(allocation -> everything.put(allocation.id(), allocation));
+        Reconnection response = new Reconnection(everything, job, allocationClassifier).add(reconnecting.values());
+        response.stopped.forEach((id, reason) -> {
+            Allocation allocation = everything.get(id);
+            if (allocation != null) {
+                reconcileDraft.stop(allocation, reason, 0);
                 counts.stop++;
             }
             for (Map<AllocationId, ?> set :
@@ -276,9 +279,9 @@ final class GroupAllocations {
                 set.remove(id);
             }
         });
-        answer.reconnected.forEach((id, one) -> {
-            untainted.put(id, one);
-            if (one.status().client() == ClientStatus.RUNNING) {
+        response.reconnected.forEach((id, allocation) -> {
+            untainted.put(id, allocation);
+            if (allocation.status().client() == ClientStatus.RUNNING) {
                 reconcileDraft.marks.add(new Plan.Mark(id, MarkKind.RECONNECTED, 0));
                 counts.reconnect++;
             }
@@ -297,11 +300,14 @@ final class GroupAllocations {
         takeSplit(split, null);
         untainted.putAll(split.untainted);
         List<Due> dues = new ArrayList<>();
-        for (Allocation one : disconnecting.values()) {
+        for (Allocation allocation : disconnecting.values()) {
             dues.add(new Due(
-                    one,
+                    allocation,
                     reconcileInput.nowMs()
-                            + allocationClassifier.policiesOf(one).disconnect().lostAfterMs()));
+                            + allocationClassifier
+                                    .policiesOf(allocation)
+                                    .disconnect()
+                                    .lostAfterMs()));
         }
         Map<AllocationId, Integer> positions = reconcileDraft.scheduleFollowUps(dues, Trigger.MAX_DISCONNECT_TIMEOUT);
         for (AllocationId id : disconnecting.keySet()) {
@@ -313,26 +319,26 @@ final class GroupAllocations {
     /** Schedules follow-ups for lost allocations that their clients may still run. */
     private void scheduleEndOfLost() {
         List<Due> dues = new ArrayList<>();
-        for (Allocation one : lost.values()) {
-            long endedByMs = endedByMs(one);
+        for (Allocation allocation : lost.values()) {
+            long endedByMs = endedByMs(allocation);
             if (endedByMs > reconcileInput.nowMs()) {
-                dues.add(new Due(one, endedByMs));
+                dues.add(new Due(allocation, endedByMs));
             }
         }
         isWaiting = !dues.isEmpty();
         followUps.putAll(reconcileDraft.scheduleFollowUps(dues, Trigger.ALLOC_FAILURE));
     }
 
-    private long endedByMs(Allocation one) {
+    private long endedByMs(Allocation allocation) {
         return DisconnectTimeouts.endedByMs(
-                one, allocationClassifier.groupOf(one).orElse(group), reconcileInput.nowMs());
+                allocation, allocationClassifier.groupOf(allocation).orElse(group), reconcileInput.nowMs());
     }
 
     /** Whether it was lost earlier and its client may still run it; a follow-up comes when that has certainly ended. */
-    boolean mayStillRun(Allocation one) {
-        return one.history().followUpEvalId() != 0
-                && !allocationClassifier.isFollowUpOf(one)
-                && endedByMs(one) > reconcileInput.nowMs();
+    boolean mayStillRun(Allocation allocation) {
+        return allocation.history().followUpEvalId() != 0
+                && !allocationClassifier.isFollowUpOf(allocation)
+                && endedByMs(allocation) > reconcileInput.nowMs();
     }
 
     /** Schedules follow-ups for the allocations that are rescheduled later. */
@@ -357,30 +363,30 @@ final class GroupAllocations {
         holders.putAll(migrating);
         holders.putAll(rescheduledNow);
         holders.putAll(lost);
-        for (Allocation one : holders.values()) {
-            if (isCanarying && isCanary(one)) {
-                slots.takeForCanary(one.slot().ordinal());
+        for (Allocation allocation : holders.values()) {
+            if (isCanarying && isCanary(allocation)) {
+                slots.takeForCanary(allocation.slot().ordinal());
             } else {
-                slots.take(one.slot().ordinal());
+                slots.take(allocation.slot().ordinal());
             }
         }
     }
 
-    boolean isCanary(Allocation one) {
-        return canaries.containsKey(one.id()) || one.origin().canary();
+    boolean isCanary(Allocation allocation) {
+        return canaries.containsKey(allocation.id()) || allocation.origin().canary();
     }
 
     /** Stops lost allocations, then those beyond the group's count, the least useful first. */
     private void stopSurplus() {
-        for (Allocation one : lost.values()) {
-            reconcileDraft.stop(one, StopReason.LOST, followUps.getOrDefault(one.id(), 0));
+        for (Allocation allocation : lost.values()) {
+            reconcileDraft.stop(allocation, StopReason.LOST, followUps.getOrDefault(allocation.id(), 0));
             counts.stop++;
         }
         List<Allocation> working = new ArrayList<>();
-        for (Allocation one : untainted.values()) {
-            boolean isApart = isCanarying && isCanary(one);
-            if (!isApart && one.status().client() != ClientStatus.UNKNOWN) {
-                working.add(one);
+        for (Allocation allocation : untainted.values()) {
+            boolean isApart = isCanarying && isCanary(allocation);
+            if (!isApart && allocation.status().client() != ClientStatus.UNKNOWN) {
+                working.add(allocation);
             }
         }
         if (!isCanarying && !canaries.isEmpty()) {
@@ -396,11 +402,11 @@ final class GroupAllocations {
         surplus -= stayingCount;
         surplus = stopHighest(new ArrayList<>(migrating.values()), surplus);
         List<Allocation> failed = new ArrayList<>(working);
-        failed.removeIf(one -> one.status().client() != ClientStatus.FAILED);
+        failed.removeIf(allocation -> allocation.status().client() != ClientStatus.FAILED);
         surplus = stopHighest(failed, surplus);
-        working.removeIf(one -> one.status().client() == ClientStatus.FAILED);
+        working.removeIf(allocation -> allocation.status().client() == ClientStatus.FAILED);
         stopHighest(working, surplus);
-        working.removeIf(one -> !untainted.containsKey(one.id()));
+        working.removeIf(allocation -> !untainted.containsKey(allocation.id()));
         keepUntilPromotion(working, stayingCount);
     }
 
@@ -411,7 +417,7 @@ final class GroupAllocations {
     private void keepUntilPromotion(List<Allocation> working, int count) {
         working.sort(BY_ORDINAL.reversed());
         List<Allocation> kept = new ArrayList<>(working.subList(0, Math.min(count, working.size())));
-        kept.forEach(one -> leaving.add(one.id()));
+        kept.forEach(allocation -> leaving.add(allocation.id()));
         if (!kept.isEmpty() && !triesCanaries()) {
             leaving.clear();
             stopHighest(kept, kept.size());
@@ -431,8 +437,9 @@ final class GroupAllocations {
                 || (mayTry
                         && !deploymentContext.isHalted()
                         && untainted.values().stream()
-                                .filter(one -> !leaving.contains(one.id()))
-                                .anyMatch(one -> difference().of(one) == SpecDifference.Verdict.DESTRUCTIVE));
+                                .filter(allocation -> !leaving.contains(allocation.id()))
+                                .anyMatch(allocation ->
+                                        difference().of(allocation) == SpecDifference.Verdict.DESTRUCTIVE));
     }
 
     /**
@@ -441,33 +448,33 @@ final class GroupAllocations {
      */
     private void stopReplacedByCanaries(List<Allocation> working) {
         List<Allocation> namesakes = new ArrayList<>(working);
-        for (Allocation one : rescheduledNow.values()) {
-            if (!migrating.containsKey(one.id()) && !disconnecting.containsKey(one.id())) {
-                namesakes.add(one);
+        for (Allocation allocation : rescheduledNow.values()) {
+            if (!migrating.containsKey(allocation.id()) && !disconnecting.containsKey(allocation.id())) {
+                namesakes.add(allocation);
             }
         }
         int surplus = namesakes.size() + migrating.size() - group.count();
         BitSet promoted = new BitSet();
-        canaries.values().forEach(one -> promoted.set(one.slot().ordinal()));
-        namesakes.removeIf(one -> one.isServerTerminal()
-                || canaries.containsKey(one.id())
-                || !promoted.get(one.slot().ordinal()));
+        canaries.values().forEach(allocation -> promoted.set(allocation.slot().ordinal()));
+        namesakes.removeIf(allocation -> allocation.isServerTerminal()
+                || canaries.containsKey(allocation.id())
+                || !promoted.get(allocation.slot().ordinal()));
         stopHighest(namesakes, Math.max(0, surplus));
-        working.removeIf(one -> !untainted.containsKey(one.id()));
+        working.removeIf(allocation -> !untainted.containsKey(allocation.id()));
     }
 
     /** Stops up to {@code surplus} candidates, the highest names first; returns the remaining surplus. */
     private int stopHighest(List<Allocation> candidates, int surplus) {
         candidates.sort(BY_ORDINAL.reversed());
         int count = Math.min(surplus, candidates.size());
-        for (Allocation one : candidates.subList(0, count)) {
-            reconcileDraft.stop(one, StopReason.NOT_NEEDED, followUps.getOrDefault(one.id(), 0));
+        for (Allocation allocation : candidates.subList(0, count)) {
+            reconcileDraft.stop(allocation, StopReason.NOT_NEEDED, followUps.getOrDefault(allocation.id(), 0));
             counts.stop++;
-            untainted.remove(one.id());
-            migrating.remove(one.id());
-            canaries.remove(one.id());
-            counts.rescheduleNow -= rescheduledNow.remove(one.id()) == null ? 0 : 1;
-            slots.release(one.slot().ordinal());
+            untainted.remove(allocation.id());
+            migrating.remove(allocation.id());
+            canaries.remove(allocation.id());
+            counts.rescheduleNow -= rescheduledNow.remove(allocation.id()) == null ? 0 : 1;
+            slots.release(allocation.slot().ordinal());
         }
         return surplus - count;
     }

@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what one group with a count above 0 places, updates and migrates; see {@code engine/docs/internals/reconciliation.md},
- * Steps. Used once.
+ * Decides what one group with a count above 0 places, updates and migrates; see
+ * {@code engine/docs/internals/reconciliation.md}, Steps. Used once.
  */
 final class GroupReconciler {
     private static final int[] NO_NAMES = {};
@@ -110,7 +110,7 @@ final class GroupReconciler {
         truncate(places);
         placeCanaries(canaryNames, places); // last, so that the serving version gets scarce capacity first
         reconcileDraft.places.addAll(places);
-        inPlace.forEach(one -> reconcileDraft.updates.add(new Plan.InPlace(one.id(), isCounted)));
+        inPlace.forEach(allocation -> reconcileDraft.updates.add(new Plan.InPlace(allocation.id(), isCounted)));
         reconcileDraft.desiredUpdates.put(group.name(), counts.total());
         return missingCanaries == 0 && places.isEmpty() && isSettled();
     }
@@ -137,17 +137,18 @@ final class GroupReconciler {
         if (groupAllocations.untainted.isEmpty()) {
             return;
         }
-        for (Allocation one : groupAllocations.untainted.values()) {
+        for (Allocation allocation : groupAllocations.untainted.values()) {
             // An unknown allocation with a running replacement is not updated: it will be stopped when it reconnects.
-            boolean isDoubled = one.status().client() == ClientStatus.UNKNOWN
-                    && one.history().next() != null;
-            boolean isLeft = deploymentContext.isHalted() || isDoubled || groupAllocations.leaving.contains(one.id());
+            boolean isDoubled = allocation.status().client() == ClientStatus.UNKNOWN
+                    && allocation.history().next() != null;
+            boolean isLeft =
+                    deploymentContext.isHalted() || isDoubled || groupAllocations.leaving.contains(allocation.id());
             switch (isLeft
                     ? SpecDifference.Verdict.NONE
-                    : groupAllocations.difference().of(one)) {
+                    : groupAllocations.difference().of(allocation)) {
                 case NONE -> counts.ignore++;
-                case IN_PLACE -> inPlace.add(one);
-                case DESTRUCTIVE -> destructive.add(one);
+                case IN_PLACE -> inPlace.add(allocation);
+                case DESTRUCTIVE -> destructive.add(allocation);
             }
         }
         counts.inPlace = inPlace.size();
@@ -163,8 +164,8 @@ final class GroupReconciler {
         }
         Set<AllocationId> there = new HashSet<>(groupAllocations.canaries.keySet());
         groupAllocations.rescheduledNow.values().stream()
-                .filter(one -> one.origin().canary())
-                .forEach(one -> there.add(one.id()));
+                .filter(allocation -> allocation.origin().canary())
+                .forEach(allocation -> there.add(allocation.id()));
         if (there.size() >= wanted) {
             return 0;
         }
@@ -193,12 +194,12 @@ final class GroupReconciler {
             return 0;
         }
         int waitingCount = 0;
-        for (Allocation one : groupAllocations.untainted.values()) {
-            if (one.origin().deploymentId() == current.id()) {
-                if (one.status().health() == Health.UNHEALTHY) {
+        for (Allocation allocation : groupAllocations.untainted.values()) {
+            if (allocation.origin().deploymentId() == current.id()) {
+                if (allocation.status().health() == Health.UNHEALTHY) {
                     return 0;
                 }
-                waitingCount += one.status().health() == Health.HEALTHY ? 0 : 1;
+                waitingCount += allocation.status().health() == Health.HEALTHY ? 0 : 1;
             }
         }
         return Math.max(0, group.update().maxParallel() - waitingCount);
@@ -217,13 +218,13 @@ final class GroupReconciler {
             held.values().removeIf(groupAllocations::isCanary);
         }
         int heldCount = held.size();
-        for (Allocation one : sorted(groupAllocations.rescheduledNow)) {
-            items.add(new Item(nameOf(one), one, Cause.RESCHEDULED));
+        for (Allocation allocation : sorted(groupAllocations.rescheduledNow)) {
+            items.add(new Item(nameOf(allocation), allocation, Cause.RESCHEDULED));
         }
-        for (Allocation one : sorted(groupAllocations.lost)) {
-            if (one.history().next() == null && heldCount < countMax(one)) {
+        for (Allocation allocation : sorted(groupAllocations.lost)) {
+            if (allocation.history().next() == null && heldCount < countMax(allocation)) {
                 heldCount++;
-                items.add(new Item(nameOf(one), one, Cause.LOST));
+                items.add(new Item(nameOf(allocation), allocation, Cause.LOST));
             }
         }
         extraCount = Math.max(0, heldCount - Math.max(held.size(), group.count()));
@@ -269,17 +270,17 @@ final class GroupReconciler {
         }
     }
 
-    private static boolean isLeftLost(Allocation one) {
-        return one.isServerTerminal()
-                && one.status().client() == ClientStatus.LOST
-                && !one.status().description().equals(StopReason.NOT_NEEDED.text())
-                && !one.origin().canary();
+    private static boolean isLeftLost(Allocation allocation) {
+        return allocation.isServerTerminal()
+                && allocation.status().client() == ClientStatus.LOST
+                && !allocation.status().description().equals(StopReason.NOT_NEEDED.text())
+                && !allocation.origin().canary();
     }
 
     /** The last allocation of each name, without those that an item replaces already, perhaps under another name. */
     private Map<Integer, Allocation> lastHolders() {
         Map<Integer, Allocation> last = new HashMap<>(); // never iterated
-        allocations.forEach(one -> last.put(one.slot().ordinal(), one));
+        allocations.forEach(allocation -> last.put(allocation.slot().ordinal(), allocation));
         for (Item item : items) {
             Allocation previous = item.previous();
             if (previous != null) {
@@ -289,9 +290,11 @@ final class GroupReconciler {
         return last;
     }
 
-    private int nameOf(Allocation one) {
-        int ordinal = one.slot().ordinal();
-        return isCanarying && groupAllocations.isCanary(one) ? ordinal : groupAllocations.slots.forReplacement(ordinal);
+    private int nameOf(Allocation allocation) {
+        int ordinal = allocation.slot().ordinal();
+        return isCanarying && groupAllocations.isCanary(allocation)
+                ? ordinal
+                : groupAllocations.slots.forReplacement(ordinal);
     }
 
     private static List<Allocation> sorted(Map<AllocationId, Allocation> allocations) {
@@ -319,9 +322,12 @@ final class GroupReconciler {
             return NO_NAMES;
         }
         BitSet replaced = new BitSet();
-        destructive.forEach(one -> replaced.set(one.slot().ordinal()));
+        destructive.forEach(allocation -> replaced.set(allocation.slot().ordinal()));
         BitSet lost = new BitSet(); // lost ones are replaced beside the canaries, and updated later
-        groupAllocations.lost.values().forEach(one -> lost.set(one.slot().ordinal()));
+        groupAllocations
+                .lost
+                .values()
+                .forEach(allocation -> lost.set(allocation.slot().ordinal()));
         int[] ordinals = new int[isHeld() ? 0 : missingCount];
         Arrays.setAll(ordinals, unused -> groupAllocations.slots.nextForCanary(replaced, lost));
         return ordinals;
@@ -364,10 +370,10 @@ final class GroupReconciler {
      * Whether it is stopped once its replacement is placed; disconnected and migrating allocations are handled
      * elsewhere.
      */
-    private boolean isStoppedOnReplacement(Allocation one) {
-        return !groupAllocations.disconnecting.containsKey(one.id())
-                && !groupAllocations.migrating.containsKey(one.id())
-                && one.status().client() != ClientStatus.UNKNOWN;
+    private boolean isStoppedOnReplacement(Allocation allocation) {
+        return !groupAllocations.disconnecting.containsKey(allocation.id())
+                && !groupAllocations.migrating.containsKey(allocation.id())
+                && allocation.status().client() != ClientStatus.UNKNOWN;
     }
 
     /**
@@ -376,10 +382,10 @@ final class GroupReconciler {
      */
     private void updateDestructively(int allowedCount) {
         int count = Math.min(Math.min(allowedCount, group.count()), destructive.size());
-        for (Allocation one : firstOf(destructive, count)) {
-            Plan.Stop stop = new Plan.Stop(one.id(), false, StopReason.UPDATED);
+        for (Allocation allocation : firstOf(destructive, count)) {
+            Plan.Stop stop = new Plan.Stop(allocation.id(), false, StopReason.UPDATED);
             reconcileDraft.destructive.add(new ReconcileResult.Placement(
-                    group.name(), nameOf(one), job, isCounted, one.id(), stop, false, false, ""));
+                    group.name(), nameOf(allocation), job, isCounted, allocation.id(), stop, false, false, ""));
         }
         counts.destructive = count;
         counts.ignore += destructive.size() - count;
@@ -398,13 +404,14 @@ final class GroupReconciler {
 
     /** Stops migrating allocations, and replaces them unless they should only be stopped. */
     private void migrate(List<ReconcileResult.Placement> places) {
-        for (Allocation one : sorted(groupAllocations.migrating)) {
-            reconcileDraft.stop(one, StopReason.MIGRATING, groupAllocations.followUps.getOrDefault(one.id(), 0));
+        for (Allocation allocation : sorted(groupAllocations.migrating)) {
+            reconcileDraft.stop(
+                    allocation, StopReason.MIGRATING, groupAllocations.followUps.getOrDefault(allocation.id(), 0));
             boolean isOnlyStopped = job.spec().type().runsToCompletion()
-                    && (one.history().transition().reschedule()
-                            || one.history().transition().migrateDisablePlacement());
-            if (!isOnlyStopped && one.history().next() == null) {
-                places.add(wanted(new Item(nameOf(one), one, Cause.MIGRATED), null));
+                    && (allocation.history().transition().reschedule()
+                            || allocation.history().transition().migrateDisablePlacement());
+            if (!isOnlyStopped && allocation.history().next() == null) {
+                places.add(wanted(new Item(nameOf(allocation), allocation, Cause.MIGRATED), null));
             }
         }
         counts.migrate = groupAllocations.migrating.size();
@@ -416,13 +423,13 @@ final class GroupReconciler {
      */
     private void truncate(List<ReconcileResult.Placement> places) {
         int surplus = -countMax(null);
-        for (ReconcileResult.Placement one : places) {
-            surplus += one.canary() ? 0 : 1;
+        for (ReconcileResult.Placement placement : places) {
+            surplus += placement.canary() ? 0 : 1;
         }
         if (surplus > 0) {
-            surplus = removeLast(places, surplus, one -> one.previous() == null);
-            surplus = removeLast(places, surplus, one -> one.stop() != null);
-            removeLast(places, surplus, one -> true);
+            surplus = removeLast(places, surplus, placement -> placement.previous() == null);
+            surplus = removeLast(places, surplus, placement -> placement.stop() != null);
+            removeLast(places, surplus, placement -> true);
         }
     }
 
@@ -434,13 +441,13 @@ final class GroupReconciler {
             List<ReconcileResult.Placement> places, int surplus, Predicate<ReconcileResult.Placement> kind) {
         int left = surplus;
         for (int i = places.size() - 1; i >= 0 && left > 0; i--) {
-            ReconcileResult.Placement one = places.get(i);
-            if (!one.canary() && kind.test(one)) {
+            ReconcileResult.Placement placement = places.get(i);
+            if (!placement.canary() && kind.test(placement)) {
                 places.remove(i);
                 left--;
-                AllocationId replaced = one.previous();
+                AllocationId replaced = placement.previous();
                 counts.place -= replaced != null && groupAllocations.migrating.containsKey(replaced) ? 0 : 1;
-                Plan.Stop stop = one.stop();
+                Plan.Stop stop = placement.stop();
                 Allocation previous = stop == null ? null : groupAllocations.rescheduledNow.get(stop.id());
                 if (previous != null) {
                     reconcileDraft.stop(previous, StopReason.RESCHEDULED, 0);

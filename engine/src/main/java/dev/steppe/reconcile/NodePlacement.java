@@ -20,13 +20,15 @@ record NodePlacement(NodeRow node, int ordinal, @Nullable Allocation previous, V
 
     @Nullable
     AllocationId previousId() {
-        Allocation one = previous;
-        return one == null ? null : one.id();
+        Allocation allocation = previous;
+        return allocation == null ? null : allocation.id();
     }
 
     /** The stop that depends on the placement; null if the previous holder has ended. */
     Plan.@Nullable Stop stop() {
-        Allocation one = previous;
-        return one == null || one.isTerminal() ? null : new Plan.Stop(one.id(), false, Plan.StopReason.UPDATED);
+        Allocation allocation = previous;
+        return allocation == null || allocation.isTerminal()
+                ? null
+                : new Plan.Stop(allocation.id(), false, Plan.StopReason.UPDATED);
     }
 }

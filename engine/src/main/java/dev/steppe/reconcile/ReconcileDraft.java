@@ -32,10 +32,10 @@ final class ReconcileDraft {
     private final Set<AllocationId> stopped = new HashSet<>(); // never iterated
 
     /** Stops an allocation unless the draft already does; one that was stopped before can only be marked as lost. */
-    void stop(Allocation one, StopReason reason, int followUp) {
+    void stop(Allocation allocation, StopReason reason, int followUp) {
         boolean isLost = reason == StopReason.LOST;
-        if ((isLost || !one.isServerTerminal()) && stopped.add(one.id())) {
-            stops.add(new Plan.Stop(one.id(), isLost, reason, followUp));
+        if ((isLost || !allocation.isServerTerminal()) && stopped.add(allocation.id())) {
+            stops.add(new Plan.Stop(allocation.id(), isLost, reason, followUp));
         }
     }
 

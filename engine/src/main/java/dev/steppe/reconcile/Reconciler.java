@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the desired state of a service or batch job with its allocations; see {@code engine/docs/internals/reconciliation.md},
- * Service and batch jobs.
+ * Compares the desired state of a service or batch job with its allocations; see
+ * {@code engine/docs/internals/reconciliation.md}, Service and batch jobs.
  */
 public final class Reconciler {
     private final ReconcileInput reconcileInput;
@@ -31,17 +31,17 @@ public final class Reconciler {
 
     /** The changes for the job. Equal inputs give equal results. */
     public static ReconcileResult reconcile(ReconcileInput reconcileInput) {
-        return new Reconciler(reconcileInput).answer();
+        return new Reconciler(reconcileInput).result();
     }
 
-    private ReconcileResult answer() {
+    private ReconcileResult result() {
         JobVersion job = reconcileInput.job();
         DeploymentContext deploymentContext = DeploymentContext.of(job, deployments(job));
         Map<String, List<Allocation>> byGroup = byGroup();
         markStoppedAsLost();
         if (job == null || job.stopped()) {
             stopJob(job, byGroup);
-            return answer(new Plan.DeploymentChange(List.of(), deploymentContext.cancelId(), false), null);
+            return result(new Plan.DeploymentChange(List.of(), deploymentContext.cancelId(), false), null);
         }
         boolean isComplete = true;
         for (TaskGroup group : job.spec().groups()) {
@@ -61,7 +61,7 @@ public final class Reconciler {
         Deployment active = deploymentContext.active();
         boolean completes =
                 isComplete && active != null && active.status() == DeploymentStatus.RUNNING && !active.isBaking();
-        return answer(
+        return result(
                 new Plan.DeploymentChange(
                         reconcileDraft.goals, deploymentContext.cancelId(), completes, reconcileDraft.adjusted),
                 active);
@@ -77,12 +77,12 @@ public final class Reconciler {
                 && job.spec().multiregion() == null;
         return isOfItsOwn && !reconcileInput.deployments().isEmpty()
                 ? reconcileInput.deployments().stream()
-                        .filter(one -> one.status().isActive())
+                        .filter(deployment -> deployment.status().isActive())
                         .toList()
                 : reconcileInput.deployments();
     }
 
-    private ReconcileResult answer(Plan.DeploymentChange change, @Nullable Deployment active) {
+    private ReconcileResult result(Plan.DeploymentChange change, @Nullable Deployment active) {
         reconcileDraft.marks.removeIf(mark -> reconcileDraft.isStopped(mark.id()));
         return new ReconcileResult(
                 reconcileDraft.placements(),
@@ -97,22 +97,22 @@ public final class Reconciler {
 
     private Map<String, List<Allocation>> byGroup() {
         TreeMap<String, List<Allocation>> byGroup = new TreeMap<>();
-        for (Allocation one : reconcileInput.allocations()) {
-            byGroup.computeIfAbsent(one.slot().group(), unused -> new ArrayList<>())
-                    .add(one);
+        for (Allocation allocation : reconcileInput.allocations()) {
+            byGroup.computeIfAbsent(allocation.slot().group(), unused -> new ArrayList<>())
+                    .add(allocation);
         }
         return byGroup;
     }
 
     /** Marks allocations as lost that were stopped but had not ended when their node went down. */
     private void markStoppedAsLost() {
-        for (Allocation one : reconcileInput.allocations()) {
-            ClientStatus client = one.status().client();
+        for (Allocation allocation : reconcileInput.allocations()) {
+            ClientStatus client = allocation.status().client();
             boolean hasNotEnded = client == ClientStatus.RUNNING || client == ClientStatus.PENDING;
-            if (one.isServerTerminal() && hasNotEnded) {
-                NodeRow node = reconcileInput.nodes().node(one.nodeId());
+            if (allocation.isServerTerminal() && hasNotEnded) {
+                NodeRow node = reconcileInput.nodes().node(allocation.nodeId());
                 if (node == null || node.status() == NodeStatus.DOWN) {
-                    reconcileDraft.stop(one, StopReason.LOST, 0);
+                    reconcileDraft.stop(allocation, StopReason.LOST, 0);
                 }
             }
         }
@@ -125,7 +125,11 @@ public final class Reconciler {
         }
         StopReason reason = job == null ? StopReason.PURGED : StopReason.NOT_NEEDED;
         byGroup.forEach((group, allocations) -> stopGroup(
-                group, allocations.stream().filter(one -> !one.isTerminal()).toList(), reason));
+                group,
+                allocations.stream()
+                        .filter(allocation -> !allocation.isTerminal())
+                        .toList(),
+                reason));
     }
 
     /**
@@ -134,21 +138,21 @@ public final class Reconciler {
      */
     private static List<Allocation> kept(List<Allocation> allocations, boolean isBatch) {
         return allocations.stream()
-                .filter(one -> !one.isServerTerminal()
-                        || (isBatch && !one.history().transition().reschedule()))
+                .filter(allocation -> !allocation.isServerTerminal()
+                        || (isBatch && !allocation.history().transition().reschedule()))
                 .toList();
     }
 
     /** Stops the allocations of a group that is no longer wanted. */
     private void stopGroup(String group, List<Allocation> allocations, StopReason reason) {
         AllocationClassifier allocationClassifier = new AllocationClassifier(reconcileInput, group);
-        for (Allocation one : allocations) {
-            switch (allocationClassifier.of(one)) {
-                case UNTAINTED, MIGRATING, DISCONNECTING, RECONNECTING -> reconcileDraft.stop(one, reason, 0);
-                case LOST -> reconcileDraft.stop(one, StopReason.LOST, 0);
+        for (Allocation allocation : allocations) {
+            switch (allocationClassifier.of(allocation)) {
+                case UNTAINTED, MIGRATING, DISCONNECTING, RECONNECTING -> reconcileDraft.stop(allocation, reason, 0);
+                case LOST -> reconcileDraft.stop(allocation, StopReason.LOST, 0);
                 case IGNORED, EXPIRING -> {
-                    if (one.status().client() == ClientStatus.UNKNOWN) {
-                        reconcileDraft.stop(one, reason, 0);
+                    if (allocation.status().client() == ClientStatus.UNKNOWN) {
+                        reconcileDraft.stop(allocation, reason, 0);
                     }
                 }
             }

@@ -35,26 +35,26 @@ final class Reconnection {
     }
 
     Reconnection add(Collection<Allocation> reconnecting) {
-        for (Allocation one : reconnecting) {
-            if (one.status().client() == ClientStatus.FAILED && !one.isServerTerminal()) {
-                stopped.put(one.id(), StopReason.RESCHEDULED);
-            } else if (isUnwanted(one)) {
-                stopped.put(one.id(), StopReason.NOT_NEEDED);
+        for (Allocation allocation : reconnecting) {
+            if (allocation.status().client() == ClientStatus.FAILED && !allocation.isServerTerminal()) {
+                stopped.put(allocation.id(), StopReason.RESCHEDULED);
+            } else if (isUnwanted(allocation)) {
+                stopped.put(allocation.id(), StopReason.NOT_NEEDED);
             } else {
-                compareWithSuccessors(one);
+                compareWithSuccessors(allocation);
             }
         }
         return this;
     }
 
-    private boolean isUnwanted(Allocation one) {
-        History.Transition transition = one.history().transition();
-        return one.status().desired() != DesiredStatus.RUN
+    private boolean isUnwanted(Allocation allocation) {
+        History.Transition transition = allocation.history().transition();
+        return allocation.status().desired() != DesiredStatus.RUN
                 || transition.migrate()
                 || transition.reschedule()
                 || transition.forceReschedule()
-                || one.origin().jobCreateIndex() != job.indexes().createIndex()
-                || one.origin().jobVersion() != job.version();
+                || allocation.origin().jobCreateIndex() != job.indexes().createIndex()
+                || allocation.origin().jobVersion() != job.version();
     }
 
     private void compareWithSuccessors(Allocation original) {
@@ -84,8 +84,8 @@ final class Reconnection {
         return previous != null && !previous.isServerTerminal() ? StopReason.RECONNECTED : StopReason.NOT_NEEDED;
     }
 
-    private @Nullable Allocation successorOf(Allocation one) {
-        AllocationId next = one.history().next();
+    private @Nullable Allocation successorOf(Allocation allocation) {
+        AllocationId next = allocation.history().next();
         return next == null ? null : group.get(next);
     }
 
@@ -107,9 +107,9 @@ final class Reconnection {
         };
     }
 
-    private static boolean isNewer(Allocation.Origin one, Allocation.Origin than) {
-        return one.jobCreateIndex() > than.jobCreateIndex()
-                || (one.jobCreateIndex() == than.jobCreateIndex() && one.jobVersion() > than.jobVersion());
+    private static boolean isNewer(Allocation.Origin origin, Allocation.Origin than) {
+        return origin.jobCreateIndex() > than.jobCreateIndex()
+                || (origin.jobCreateIndex() == than.jobCreateIndex() && origin.jobVersion() > than.jobVersion());
     }
 
     private static boolean scoresBetter(Allocation original, Allocation successor) {

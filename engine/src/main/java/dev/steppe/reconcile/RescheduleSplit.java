@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the allocations of a group into those to reschedule now, those to reschedule later, and those that stay; see
- * {@code engine/docs/jobs/rescheduling.md}. An allocation that waits for its delay or has no attempt left stays and keeps
- * its name. An allocation in none of the three sets no longer counts.
+ * {@code engine/docs/jobs/rescheduling.md}. An allocation that waits for its delay or has no attempt left stays and
+ * keeps its name. An allocation in none of the three sets no longer counts.
  */
 final class RescheduleSplit {
     /** A time that is at most this far ahead counts as reached. */
@@ -55,90 +55,91 @@ final class RescheduleSplit {
 
     /** Splits the allocations; {@code disconnecting}: their nodes have just disconnected. */
     RescheduleSplit add(Collection<Allocation> allocations, boolean disconnecting) {
-        for (Allocation one : allocations) {
-            if (disconnecting && one.status().client() == ClientStatus.UNKNOWN) {
+        for (Allocation allocation : allocations) {
+            if (disconnecting && allocation.status().client() == ClientStatus.UNKNOWN) {
                 continue;
             }
-            if (one.history().next() != null && one.isTerminal()) {
+            if (allocation.history().next() != null && allocation.isTerminal()) {
                 continue;
             }
-            Choice choice = isBatch ? ofBatch(one) : ofService(one);
+            Choice choice = isBatch ? ofBatch(allocation) : ofService(allocation);
             if (choice == Choice.CONSIDER || (choice == Choice.KEEP && disconnecting)) {
-                consider(one, disconnecting);
+                consider(allocation, disconnecting);
             } else if (choice == Choice.KEEP) {
-                untainted.put(one.id(), one);
+                untainted.put(allocation.id(), allocation);
             }
         }
         return this;
     }
 
-    private static Choice ofBatch(Allocation one) {
-        History.Transition transition = one.history().transition();
+    private static Choice ofBatch(Allocation allocation) {
+        History.Transition transition = allocation.history().transition();
         if (transition.migrateDisablePlacement()) {
             return Choice.KEEP;
         }
         if (transition.reschedule()) {
             return Choice.CONSIDER;
         }
-        if (one.status().desired() == DesiredStatus.STOP) {
-            return one.history().tasks().hasSucceeded() ? Choice.KEEP : ofRefused(one);
+        if (allocation.status().desired() == DesiredStatus.STOP) {
+            return allocation.history().tasks().hasSucceeded() ? Choice.KEEP : ofRefused(allocation);
         }
-        if (one.status().desired() == DesiredStatus.EVICT) {
+        if (allocation.status().desired() == DesiredStatus.EVICT) {
             return Choice.DROP;
         }
-        return one.status().client() == ClientStatus.FAILED ? Choice.CONSIDER : Choice.KEEP;
+        return allocation.status().client() == ClientStatus.FAILED ? Choice.CONSIDER : Choice.KEEP;
     }
 
-    private static Choice ofService(Allocation one) {
-        if (one.isServerTerminal()) {
-            return ofRefused(one);
+    private static Choice ofService(Allocation allocation) {
+        if (allocation.isServerTerminal()) {
+            return ofRefused(allocation);
         }
-        ClientStatus client = one.status().client();
+        ClientStatus client = allocation.status().client();
         return client == ClientStatus.COMPLETE || client == ClientStatus.LOST ? Choice.DROP : Choice.CONSIDER;
     }
 
     /** A stopped allocation is rescheduled only if no node was found for its replacement. */
-    private static Choice ofRefused(Allocation one) {
-        return one.history().tracker().last() == History.Last.FOUND_NO_NODE ? Choice.CONSIDER : Choice.DROP;
+    private static Choice ofRefused(Allocation allocation) {
+        return allocation.history().tracker().last() == History.Last.FOUND_NO_NODE ? Choice.CONSIDER : Choice.DROP;
     }
 
-    private void consider(Allocation one, boolean disconnecting) {
-        long dueMs = dueMs(one, disconnecting);
-        boolean isFollowUp = allocationClassifier.isFollowUpOf(one);
+    private void consider(Allocation allocation, boolean disconnecting) {
+        long dueMs = dueMs(allocation, disconnecting);
+        boolean isFollowUp = allocationClassifier.isFollowUpOf(allocation);
         if (dueMs != Rescheduling.NEVER && (isFollowUp || dueMs - nowMs <= NEAR_MS)) {
-            rescheduledNow.put(one.id(), one);
+            rescheduledNow.put(allocation.id(), allocation);
             return;
         }
-        untainted.put(one.id(), one);
-        if (dueMs != Rescheduling.NEVER && one.history().followUpEvalId() == 0) {
-            rescheduledLater.add(new Due(one, dueMs));
+        untainted.put(allocation.id(), allocation);
+        if (dueMs != Rescheduling.NEVER && allocation.history().followUpEvalId() == 0) {
+            rescheduledLater.add(new Due(allocation, dueMs));
         }
     }
 
-    private long dueMs(Allocation one, boolean disconnecting) {
-        History.Transition transition = one.history().transition();
-        boolean isDeployed = active != null && one.origin().deploymentId() == active.id();
+    private long dueMs(Allocation allocation, boolean disconnecting) {
+        History.Transition transition = allocation.history().transition();
+        boolean isDeployed = active != null && allocation.origin().deploymentId() == active.id();
         if (isDeployed && !transition.reschedule()) {
             return Rescheduling.NEVER;
         }
-        if (transition.forceReschedule() && one.status().client().isTerminal()) {
+        if (transition.forceReschedule() && allocation.status().client().isTerminal()) {
             return nowMs;
         }
-        GroupPolicies policies = allocationClassifier.policiesOf(one);
-        List<History.Attempt> attempts = one.history().tracker().attempts();
+        GroupPolicies policies = allocationClassifier.policiesOf(allocation);
+        List<History.Attempt> attempts = allocation.history().tracker().attempts();
         if (disconnecting) {
             boolean isReplaced = policies.disconnect().replace()
                     && Rescheduling.hasAttemptLeft(policies.reschedule(), attempts, nowMs);
             return isReplaced ? nowMs : Rescheduling.NEVER;
         }
-        if (one.status().client() == ClientStatus.UNKNOWN && one.history().next() != null) {
+        if (allocation.status().client() == ClientStatus.UNKNOWN
+                && allocation.history().next() != null) {
             return Rescheduling.NEVER; // it was replaced when its node disconnected, and may still reconnect
         }
-        if (one.status().client() == ClientStatus.UNKNOWN && allocationClassifier.isFollowUpOf(one)) {
+        if (allocation.status().client() == ClientStatus.UNKNOWN && allocationClassifier.isFollowUpOf(allocation)) {
             return policies.disconnect().replace()
-                    ? Rescheduling.dueMs(policies.reschedule(), attempts, DisconnectTimeouts.sinceMs(one))
+                    ? Rescheduling.dueMs(policies.reschedule(), attempts, DisconnectTimeouts.sinceMs(allocation))
                     : Rescheduling.NEVER;
         }
-        return Rescheduling.dueMs(policies.reschedule(), one, isBatch);
+        return Rescheduling.dueMs(policies.reschedule(), allocation, isBatch);
     }
 }

@@ -60,8 +60,8 @@ public final class Rescheduling {
         return saturated(delayMs, delayMs);
     }
 
-    private static long saturated(long one, long other) {
-        return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
+    private static long saturated(long left, long right) {
+        return left > Long.MAX_VALUE - right ? Long.MAX_VALUE : left + right;
     }
 
     /** Whether the policy allows another attempt after a failure at {@code failedAtMs}. */
@@ -88,9 +88,9 @@ public final class Rescheduling {
         Tracker tracker = allocation.history().tracker();
         boolean isRetried = tracker.last() == History.Last.FOUND_NO_NODE;
         boolean hasEnded = status.client() == ClientStatus.FAILED || status.client() == ClientStatus.LOST;
-        boolean isAskedFor =
+        boolean isRequested =
                 runsToCompletion && allocation.history().transition().reschedule();
-        if ((allocation.isServerTerminal() && !isRetried) || !(hasEnded || isAskedFor)) {
+        if ((allocation.isServerTerminal() && !isRetried) || !(hasEnded || isRequested)) {
             return NEVER;
         }
         return dueMs(policy, tracker.attempts(), failedAtMs(allocation));

@@ -44,8 +44,8 @@ final class ServingVersion {
     int count() {
         if (count < 0) {
             JobVersion newest = null;
-            for (Allocation one : allocations) {
-                JobVersion version = one.origin().canary() ? null : reconcileInput.versionOf(one);
+            for (Allocation allocation : allocations) {
+                JobVersion version = allocation.origin().canary() ? null : reconcileInput.versionOf(allocation);
                 boolean isNewer = version != null
                         && !isSame(version, job)
                         && (newest == null || isAbove(version, newest))
@@ -70,15 +70,15 @@ final class ServingVersion {
         return version.spec().group(group.name()).map(TaskGroup::count).orElse(0);
     }
 
-    private static boolean isSame(JobVersion one, JobVersion other) {
-        return one.version() == other.version()
-                && one.indexes().createIndex() == other.indexes().createIndex();
+    private static boolean isSame(JobVersion left, JobVersion right) {
+        return left.version() == right.version()
+                && left.indexes().createIndex() == right.indexes().createIndex();
     }
 
-    private static boolean isAbove(JobVersion one, JobVersion other) {
-        long createIndex = one.indexes().createIndex();
-        long otherCreateIndex = other.indexes().createIndex();
-        return createIndex == otherCreateIndex ? one.version() > other.version() : createIndex > otherCreateIndex;
+    private static boolean isAbove(JobVersion left, JobVersion right) {
+        long createIndex = left.indexes().createIndex();
+        long otherCreateIndex = right.indexes().createIndex();
+        return createIndex == otherCreateIndex ? left.version() > right.version() : createIndex > otherCreateIndex;
     }
 
     /**
@@ -110,14 +110,14 @@ final class ServingVersion {
     private long lastDeployed() {
         long found = -1;
         Deployment current = deploymentContext.current(); // may not be marked yet as waiting for its canaries
-        for (Deployment one : reconcileInput.deployments()) {
-            boolean mayServe = (current == null || one.id() != current.id())
-                    && one.version().jobCreateIndex() == job.indexes().createIndex()
-                    && one.version().jobVersion() <= job.version();
+        for (Deployment deployment : reconcileInput.deployments()) {
+            boolean mayServe = (current == null || deployment.id() != current.id())
+                    && deployment.version().jobCreateIndex() == job.indexes().createIndex()
+                    && deployment.version().jobVersion() <= job.version();
             if (mayServe
-                    && !isGivenUp(one.version().jobVersion())
-                    && one.groups().stream().anyMatch(state -> isReleased(one, state))) {
-                found = Math.max(found, one.version().jobVersion());
+                    && !isGivenUp(deployment.version().jobVersion())
+                    && deployment.groups().stream().anyMatch(state -> isReleased(deployment, state))) {
+                found = Math.max(found, deployment.version().jobVersion());
             }
         }
         return found;
@@ -131,10 +131,11 @@ final class ServingVersion {
         JobVersion stable = reconcileInput.stable();
         boolean isUnproven = stable != null && stable.version() < version;
         boolean isFailed = false;
-        for (Deployment one : job.spec().multiregion() == null ? List.<Deployment>of() : reconcileInput.deployments()) {
-            long other = one.version().jobVersion();
-            boolean hasFailed = one.status() == DeploymentStatus.FAILED;
-            if (one.version().jobCreateIndex() != job.indexes().createIndex()) {
+        for (Deployment deployment :
+                job.spec().multiregion() == null ? List.<Deployment>of() : reconcileInput.deployments()) {
+            long other = deployment.version().jobVersion();
+            boolean hasFailed = deployment.status() == DeploymentStatus.FAILED;
+            if (deployment.version().jobCreateIndex() != job.indexes().createIndex()) {
                 continue;
             }
             if (other == version) {
@@ -152,23 +153,23 @@ final class ServingVersion {
     }
 
     /** A deployment that was staged learns of its canaries with its first plan, and may have ended before. */
-    private boolean isReleased(Deployment deployment, Deployment.GroupState one) {
+    private boolean isReleased(Deployment deployment, Deployment.GroupState state) {
         boolean isUnplanned = deployment.membership() != null
                 && deployment.status() != DeploymentStatus.SUCCESSFUL
-                && one.placedCount() == 0;
-        return one.group().equals(group.name()) && !one.canaries().isWaiting() && !isUnplanned;
+                && state.placedCount() == 0;
+        return state.group().equals(group.name()) && !state.canaries().isWaiting() && !isUnplanned;
     }
 
     /** The newest version that has allocations and whose group was updated without a deployment. */
     private long lastWithoutDeployments() {
         long found = -1;
-        for (Allocation one : allocations) {
-            Allocation.Origin origin = one.origin();
+        for (Allocation allocation : allocations) {
+            Allocation.Origin origin = allocation.origin();
             boolean mayServe = !origin.canary()
                     && origin.jobCreateIndex() == job.indexes().createIndex()
                     && origin.jobVersion() < job.version()
                     && origin.jobVersion() > found;
-            JobVersion version = mayServe ? reconcileInput.versionOf(one) : null;
+            JobVersion version = mayServe ? reconcileInput.versionOf(allocation) : null;
             boolean isPlain = version != null
                     && version.spec()
                             .group(group.name())

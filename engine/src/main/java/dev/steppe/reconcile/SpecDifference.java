@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the versions of a group to find out whether an allocation needs a restart; see
- * {@code engine/docs/internals/reconciliation.md}, Updates. Changes of tasks, drivers, environments, resources, merged meta,
- * configuration, or of what the group needs of a node are destructive. Changes of counts, constraints, priorities and
- * policies are made in place. Used for one group of one version.
+ * {@code engine/docs/internals/reconciliation.md}, Updates. Changes of tasks, drivers, environments, resources, merged
+ * meta, configuration, or of what the group needs of a node are destructive. Changes of counts, constraints, priorities
+ * and policies are made in place. Used for one group of one version.
  */
 public final class SpecDifference {
     private final ReconcileInput reconcileInput;
@@ -44,16 +44,18 @@ public final class SpecDifference {
     }
 
     /** The update that this allocation needs. */
-    Verdict of(Allocation one) {
-        boolean isDone = job.spec().type() == JobType.BATCH && one.status().client() == ClientStatus.COMPLETE;
-        Verdict bySpec = isDone ? Verdict.NONE : verdicts.computeIfAbsent(one.origin(), unused -> bySpec(one));
+    Verdict of(Allocation allocation) {
+        boolean isDone =
+                job.spec().type() == JobType.BATCH && allocation.status().client() == ClientStatus.COMPLETE;
+        Verdict bySpec =
+                isDone ? Verdict.NONE : verdicts.computeIfAbsent(allocation.origin(), unused -> bySpec(allocation));
         if (bySpec != Verdict.IN_PLACE) {
             return bySpec;
         }
-        if (one.isTerminal()) {
+        if (allocation.isTerminal()) {
             return Verdict.NONE;
         }
-        return changesOnlyTimeLimit(one) || reconcileInput.nodes().canUpdateInPlace(one, job, group)
+        return changesOnlyTimeLimit(allocation) || reconcileInput.nodes().canUpdateInPlace(allocation, job, group)
                 ? Verdict.IN_PLACE
                 : Verdict.DESTRUCTIVE;
     }
@@ -62,20 +64,20 @@ public final class SpecDifference {
      * Whether only its time limit changes, and its node is still in the datacenters and pool; then the node need not be
      * checked.
      */
-    private boolean changesOnlyTimeLimit(Allocation one) {
-        JobVersion old = reconcileInput.versionOf(one);
+    private boolean changesOnlyTimeLimit(Allocation allocation) {
+        JobVersion old = reconcileInput.versionOf(allocation);
         return old != null
                 && RunLimit.isOnlyRelevantChange(old.spec(), job.spec(), group.name())
-                && reconcileInput.nodes().node(one.nodeId()) != null;
+                && reconcileInput.nodes().node(allocation.nodeId()) != null;
     }
 
-    private Verdict bySpec(Allocation one) {
+    private Verdict bySpec(Allocation allocation) {
         boolean isSameIncarnation =
-                one.origin().jobCreateIndex() == job.indexes().createIndex();
-        if (isSameIncarnation && one.origin().jobVersion() == job.version()) {
+                allocation.origin().jobCreateIndex() == job.indexes().createIndex();
+        if (isSameIncarnation && allocation.origin().jobVersion() == job.version()) {
             return Verdict.NONE;
         }
-        JobVersion old = reconcileInput.versionOf(one);
+        JobVersion old = reconcileInput.versionOf(allocation);
         if (old == null) {
             return Verdict.DESTRUCTIVE; // it is unknown what it runs
         }

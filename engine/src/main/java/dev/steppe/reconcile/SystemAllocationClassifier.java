@@ -46,29 +46,30 @@ final class SystemAllocationClassifier {
     }
 
     /** Classifies an allocation; the first matching rule applies. */
-    Category of(Allocation one) {
-        if (one.history().transition().migrate()) {
+    Category of(Allocation allocation) {
+        if (allocation.history().transition().migrate()) {
             return Category.MIGRATING;
         }
-        ClientStatus client = one.status().client();
-        boolean reconnects = DisconnectTimeouts.hasToReconnect(one);
-        if (reconnects && DisconnectTimeouts.isOver(one, policiesOf(one).disconnect(), reconcileInput.nowMs())) {
+        ClientStatus client = allocation.status().client();
+        boolean reconnects = DisconnectTimeouts.hasToReconnect(allocation);
+        if (reconnects
+                && DisconnectTimeouts.isOver(allocation, policiesOf(allocation).disconnect(), reconcileInput.nowMs())) {
             return Category.LOST;
         }
         if (client == ClientStatus.UNKNOWN) {
             return Category.IGNORED;
         }
-        NodeRow node = reconcileInput.nodes().node(one.nodeId());
+        NodeRow node = reconcileInput.nodes().node(allocation.nodeId());
         if (node == null || isTainted(node)) {
-            return onTainted(one, node, job.spec().type());
+            return onTainted(allocation, node, job.spec().type());
         }
-        return reconnects ? Category.RECONNECTING : onSound(one, node);
+        return reconnects ? Category.RECONNECTING : onSound(allocation, node);
     }
 
     /** Whether it runs the current version of the current incarnation. */
-    static boolean isCurrent(Allocation one, JobVersion job) {
-        return one.origin().jobCreateIndex() == job.indexes().createIndex()
-                && one.origin().jobVersion() == job.version();
+    static boolean isCurrent(Allocation allocation, JobVersion job) {
+        return allocation.origin().jobCreateIndex() == job.indexes().createIndex()
+                && allocation.origin().jobVersion() == job.version();
     }
 
     private static boolean isTainted(NodeRow node) {
@@ -77,20 +78,20 @@ final class SystemAllocationClassifier {
                 || node.eligibility() == NodeRow.Eligibility.DRAINING;
     }
 
-    private static Category onTainted(Allocation one, @Nullable NodeRow node, JobType type) {
-        if (type == JobType.SYSBATCH && one.history().tasks().hasSucceeded()) {
+    private static Category onTainted(Allocation allocation, @Nullable NodeRow node, JobType type) {
+        if (type == JobType.SYSBATCH && allocation.history().tasks().hasSucceeded()) {
             return Category.IGNORED;
         }
         if (node == null || node.status() == NodeStatus.DOWN) {
             return Category.LOST;
         }
         boolean isSilent =
-                node.status() == NodeStatus.DISCONNECTED && one.status().client() == ClientStatus.RUNNING;
+                node.status() == NodeStatus.DISCONNECTED && allocation.status().client() == ClientStatus.RUNNING;
         return isSilent ? Category.DISCONNECTING : Category.IGNORED;
     }
 
-    private Category onSound(Allocation one, NodeRow node) {
-        boolean isCurrent = isCurrent(one, job);
+    private Category onSound(Allocation allocation, NodeRow node) {
+        boolean isCurrent = isCurrent(allocation, job);
         if (!node.isReady() && isInPool(node, job.spec())) {
             return isCurrent ? Category.IGNORED : Category.STOPPED;
         }
@@ -105,10 +106,10 @@ final class SystemAllocationClassifier {
                 || job.nodePool().equals(node.node().nodePool());
     }
 
-    private GroupPolicies policiesOf(Allocation one) {
-        JobVersion own = reconcileInput.versionOf(one);
+    private GroupPolicies policiesOf(Allocation allocation) {
+        JobVersion own = reconcileInput.versionOf(allocation);
         Optional<TaskGroup> group =
-                (own == null ? job : own).spec().group(one.slot().group());
+                (own == null ? job : own).spec().group(allocation.slot().group());
         return group.map(TaskGroup::policies).orElse(GroupPolicies.OF_SERVICE);
     }
 }

@@ -15,12 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles one group of a system job on all nodes; see {@code engine/docs/jobs/system-jobs.md}, Full nodes. Used once:
- * report every allocation and every free name, then call {@link #evaluate}, then {@link #place}.
+ * Reconciles one group of a system job on all nodes; see {@code engine/docs/jobs/system-jobs.md}, Full nodes. Used
+ * once: report every allocation and every free name, then call {@link #evaluate}, then {@link #place}.
  */
 final class SystemGroupReconciler {
     private static final Comparator<NodePlacement> BY_NODE = Comparator.comparingInt(
-                    (NodePlacement one) -> one.node().ordinal())
+                    (NodePlacement placement) -> placement.node().ordinal())
             .thenComparingInt(NodePlacement::ordinal);
 
     private final ReconcileInput reconcileInput;
@@ -65,24 +65,24 @@ final class SystemGroupReconciler {
     }
 
     /** Reports an allocation that stays as it is. */
-    void ignore(Allocation one) {
-        ignored.add(one);
+    void ignore(Allocation allocation) {
+        ignored.add(allocation);
     }
 
     /** Reports an allocation whose node has reconnected: it stays as it is, or needs an update. */
-    void reconnect(Allocation one) {
+    void reconnect(Allocation allocation) {
         counts.reconnect++;
-        if (SystemAllocationClassifier.isCurrent(one, job)) {
-            ignored.add(one);
+        if (SystemAllocationClassifier.isCurrent(allocation, job)) {
+            ignored.add(allocation);
             counts.ignore--; // already counted as reconnected
         } else {
-            changed.add(one);
+            changed.add(allocation);
         }
     }
 
     /** Reports an allocation that runs another version. */
-    void change(Allocation one) {
-        changed.add(one);
+    void change(Allocation allocation) {
+        changed.add(allocation);
     }
 
     /** Reports a name that is free on this node; {@code last} was its last holder. */
@@ -91,25 +91,25 @@ final class SystemGroupReconciler {
     }
 
     /** Finds out what to place, and which nodes can take it. */
-    void evaluate(NodeCheck answers) {
+    void evaluate(NodeCheck check) {
         SpecDifference difference = new SpecDifference(reconcileInput, job, group);
         if (deploymentContext.isHalted()) {
             halt();
         }
-        for (Allocation one : changed) {
-            if (difference.of(one) == SpecDifference.Verdict.DESTRUCTIVE) {
-                checkReplacement(one, answers);
+        for (Allocation allocation : changed) {
+            if (difference.of(allocation) == SpecDifference.Verdict.DESTRUCTIVE) {
+                checkReplacement(allocation, check);
             } else {
-                inPlace.add(one);
+                inPlace.add(allocation);
             }
         }
         boolean runsOnce = job.spec().type() == JobType.SYSBATCH;
-        for (FreeSlot one : vacancies) {
-            Allocation last = one.last();
+        for (FreeSlot slot : vacancies) {
+            Allocation last = slot.last();
             if (last == null || !runsOnce) {
-                add(nodePlacement(one.node(), one.ordinal(), last, answers), missing);
+                add(nodePlacement(slot.node(), slot.ordinal(), last, check), missing);
             } else if (difference.of(last) == SpecDifference.Verdict.DESTRUCTIVE) {
-                add(nodePlacement(one.node(), one.ordinal(), last, answers), destructive);
+                add(nodePlacement(slot.node(), slot.ordinal(), last, check), destructive);
             } else {
                 ignored.add(last);
             }
@@ -122,19 +122,19 @@ final class SystemGroupReconciler {
     private void halt() {
         ignored.addAll(changed);
         changed.clear();
-        vacancies.removeIf(one -> one.last() == null);
+        vacancies.removeIf(slot -> slot.last() == null);
     }
 
-    private void checkReplacement(Allocation one, NodeCheck answers) {
-        NodeRow node = reconcileInput.nodes().node(one.nodeId());
-        if (node == null || !add(nodePlacement(node, one.slot().ordinal(), one, answers), destructive)) {
-            ruledOut.add(one);
+    private void checkReplacement(Allocation allocation, NodeCheck check) {
+        NodeRow node = reconcileInput.nodes().node(allocation.nodeId());
+        if (node == null || !add(nodePlacement(node, allocation.slot().ordinal(), allocation, check), destructive)) {
+            ruledOut.add(allocation);
         }
     }
 
-    private NodePlacement nodePlacement(NodeRow node, int ordinal, @Nullable Allocation previous, NodeCheck answers) {
+    private NodePlacement nodePlacement(NodeRow node, int ordinal, @Nullable Allocation previous, NodeCheck check) {
         Allocation replaced = previous == null || previous.isTerminal() ? null : previous;
-        return new NodePlacement(node, ordinal, previous, answers.of(node, group, ordinal, replaced));
+        return new NodePlacement(node, ordinal, previous, check.of(node, group, ordinal, replaced));
     }
 
     private boolean add(NodePlacement nodePlacement, List<NodePlacement> to) {
@@ -203,8 +203,8 @@ final class SystemGroupReconciler {
         boolean isCounted = isCreated
                 ? hasDeployments()
                 : deploymentContext.active() != null && deploymentContext.groupState(group.name()) != null;
-        for (Allocation one : inPlace) {
-            draft.updates.add(new Plan.InPlace(one.id(), isCounted));
+        for (Allocation allocation : inPlace) {
+            draft.updates.add(new Plan.InPlace(allocation.id(), isCounted));
         }
         boolean isCanarying = isCanarying();
         for (NodePlacement nodePlacement : missing) {
@@ -213,12 +213,12 @@ final class SystemGroupReconciler {
             draft.add(wanted(nodePlacement, isCounted, replacesCanary), nodePlacement);
         }
         int count = isCanarying ? Math.min(limit(), missingCanaryCount()) : limit();
-        for (NodePlacement one : withCapacityFirst(destructive, count)) {
+        for (NodePlacement placement : withCapacityFirst(destructive, count)) {
             counts.canary += isCanarying ? 1 : 0;
-            draft.add(wanted(one, isCounted, isCanarying), one);
+            draft.add(wanted(placement, isCounted, isCanarying), placement);
         }
         if (!isCanarying && !isHeld()) {
-            ruledOut.forEach(one -> draft.stop(one, Plan.StopReason.NOT_NEEDED));
+            ruledOut.forEach(allocation -> draft.stop(allocation, Plan.StopReason.NOT_NEEDED));
             counts.stop += ruledOut.size();
         }
         counts.place = missing.size();
@@ -268,10 +268,10 @@ final class SystemGroupReconciler {
         }
         Deployment active = deploymentContext.active();
         int waitingCount = 0;
-        for (Allocation one : ignored) {
+        for (Allocation allocation : ignored) {
             boolean isWaitedFor = active != null
-                    && one.origin().deploymentId() == active.id()
-                    && one.status().health() == Health.UNKNOWN;
+                    && allocation.origin().deploymentId() == active.id()
+                    && allocation.status().health() == Health.UNKNOWN;
             waitingCount += isWaitedFor ? 1 : 0;
         }
         return Math.max(0, group.update().maxParallel() - waitingCount);
@@ -312,7 +312,7 @@ final class SystemGroupReconciler {
         return previous != null && isCanary(previous);
     }
 
-    private boolean isCanary(Allocation one) {
-        return one.origin().canary() && SystemAllocationClassifier.isCurrent(one, job);
+    private boolean isCanary(Allocation allocation) {
+        return allocation.origin().canary() && SystemAllocationClassifier.isCurrent(allocation, job);
     }
 }

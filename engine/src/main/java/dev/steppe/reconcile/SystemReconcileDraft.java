@@ -21,12 +21,12 @@ final class SystemReconcileDraft {
     private final List<Placement> placed = new ArrayList<>();
     private final List<Placement> waiting = new ArrayList<>();
 
-    void stop(Allocation one, Plan.StopReason reason) {
-        stops.add(new Plan.Stop(one.id(), reason == Plan.StopReason.LOST, reason));
+    void stop(Allocation allocation, Plan.StopReason reason) {
+        stops.add(new Plan.Stop(allocation.id(), reason == Plan.StopReason.LOST, reason));
     }
 
-    void mark(Allocation one, Plan.MarkKind kind) {
-        marks.add(new Plan.Mark(one.id(), kind, 0));
+    void mark(Allocation allocation, Plan.MarkKind kind) {
+        marks.add(new Plan.Mark(allocation.id(), kind, 0));
     }
 
     void add(Placement wanted, NodePlacement nodePlacement) {
@@ -50,8 +50,8 @@ final class SystemReconcileDraft {
     /** The marks, without those of allocations that are, or may be, stopped. */
     List<Plan.Mark> marks() {
         Set<AllocationId> stopped = stopped();
-        for (Placement one : placements()) {
-            Plan.Stop stop = one.stop();
+        for (Placement placement : placements()) {
+            Plan.Stop stop = placement.stop();
             if (stop != null) {
                 stopped.add(stop.id());
             }

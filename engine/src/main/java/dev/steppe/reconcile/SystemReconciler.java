@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SystemReconciler {
     private static final Comparator<Allocation> BY_AGE = Comparator.comparingLong(Allocation::createIndex)
-            .thenComparingLong(one -> one.history().createTimeMs())
+            .thenComparingLong(allocation -> allocation.history().createTimeMs())
             .thenComparing(Allocation::id);
 
     private final ReconcileInput reconcileInput;
@@ -44,8 +44,11 @@ public final class SystemReconciler {
 
     /** A name on a node. */
     private record Name(String nodeId, String group, int ordinal) {
-        static Name of(Allocation one) {
-            return new Name(one.nodeId(), one.slot().group(), one.slot().ordinal());
+        static Name of(Allocation allocation) {
+            return new Name(
+                    allocation.nodeId(),
+                    allocation.slot().group(),
+                    allocation.slot().ordinal());
         }
     }
 
@@ -55,35 +58,35 @@ public final class SystemReconciler {
 
     /**
      * The changes for the job. Equal inputs give equal results. Costs a visit to every node for each name, and a query
-     * of {@code answers} for each allocation to place.
+     * of {@code check} for each allocation to place.
      */
     public static SystemReconcileResult reconcile(
-            ReconcileInput reconcileInput, SystemNodes systemNodes, NodeCheck answers) {
+            ReconcileInput reconcileInput, SystemNodes systemNodes, NodeCheck check) {
         SystemReconciler reconciler = new SystemReconciler(reconcileInput);
         JobVersion job = reconcileInput.job();
         DeploymentContext deploymentContext = DeploymentContext.of(job, reconcileInput.deployments());
         return job == null || job.stopped()
                 ? reconciler.stopAll(job, deploymentContext)
-                : reconciler.compare(job, deploymentContext, systemNodes, answers);
+                : reconciler.compare(job, deploymentContext, systemNodes, check);
     }
 
     private SystemReconcileResult stopAll(@Nullable JobVersion job, DeploymentContext deploymentContext) {
         if (job != null) {
             job.spec().groups().forEach(group -> countsOf(group.name()));
         }
-        for (Allocation one : reconcileInput.allocations()) {
-            if (one.isTerminal()) {
-                markStoppedAsLost(one);
+        for (Allocation allocation : reconcileInput.allocations()) {
+            if (allocation.isTerminal()) {
+                markStoppedAsLost(allocation);
             } else {
-                draft.stop(one, job == null ? StopReason.PURGED : StopReason.NOT_NEEDED);
-                countsOf(one.slot().group()).stop++;
+                draft.stop(allocation, job == null ? StopReason.PURGED : StopReason.NOT_NEEDED);
+                countsOf(allocation.slot().group()).stop++;
             }
         }
-        return answer(new Plan.DeploymentChange(List.of(), deploymentContext.cancelId(), false), null, List.of());
+        return result(new Plan.DeploymentChange(List.of(), deploymentContext.cancelId(), false), null, List.of());
     }
 
     private SystemReconcileResult compare(
-            JobVersion job, DeploymentContext deploymentContext, SystemNodes systemNodes, NodeCheck answers) {
+            JobVersion job, DeploymentContext deploymentContext, SystemNodes systemNodes, NodeCheck check) {
         List<SystemGroupReconciler> reconcilers = new ArrayList<>();
         boolean isDeployable = systemNodes.nodes().stream()
                 .allMatch(node -> !node.isReady() || !systemNodes.isCandidate(node) || systemNodes.tellsHealth(node));
@@ -99,70 +102,75 @@ public final class SystemReconciler {
                 reconcilers.forEach(reconciler -> findVacant(node, reconciler));
             }
         }
-        answers.free(List.copyOf(draft.stops));
-        reconcilers.forEach(reconciler -> reconciler.evaluate(answers));
+        check.free(List.copyOf(draft.stops));
+        reconcilers.forEach(reconciler -> reconciler.evaluate(check));
         Deployment active = deploymentContext.active();
         boolean isCreated = reconcilers.stream().anyMatch(SystemGroupReconciler::needsDeployment);
         reconcilers.forEach(reconciler -> reconciler.place(isCreated, draft));
-        return answer(change(reconcilers, deploymentContext, isCreated), active, ruledOut(reconcilers));
+        return result(change(reconcilers, deploymentContext, isCreated), active, ruledOut(reconcilers));
     }
 
     private void sortAllocations(JobVersion job, List<SystemGroupReconciler> reconcilers, SystemNodes systemNodes) {
         Map<String, SystemGroupReconciler> byGroup = new HashMap<>(); // never iterated
         reconcilers.forEach(reconciler -> byGroup.put(reconciler.group().name(), reconciler));
         SystemAllocationClassifier classifier = new SystemAllocationClassifier(reconcileInput, job, systemNodes);
-        for (Allocation one : reconcileInput.allocations()) {
-            if (one.isTerminal()) {
-                markStoppedAsLost(one);
-                ended.merge(Name.of(one), one, (before, next) -> BY_AGE.compare(before, next) > 0 ? before : next);
+        for (Allocation allocation : reconcileInput.allocations()) {
+            if (allocation.isTerminal()) {
+                markStoppedAsLost(allocation);
+                ended.merge(
+                        Name.of(allocation),
+                        allocation,
+                        (before, next) -> BY_AGE.compare(before, next) > 0 ? before : next);
                 continue;
             }
-            live.add(Name.of(one));
-            SystemGroupReconciler reconciler = byGroup.get(one.slot().group());
-            if (reconciler == null || one.slot().ordinal() >= reconciler.group().count()) {
-                draft.stop(one, StopReason.NOT_NEEDED);
-                countsOf(one.slot().group()).stop++;
+            live.add(Name.of(allocation));
+            SystemGroupReconciler reconciler = byGroup.get(allocation.slot().group());
+            if (reconciler == null
+                    || allocation.slot().ordinal() >= reconciler.group().count()) {
+                draft.stop(allocation, StopReason.NOT_NEEDED);
+                countsOf(allocation.slot().group()).stop++;
             } else {
-                apply(one, classifier.of(one), reconciler);
+                apply(allocation, classifier.of(allocation), reconciler);
             }
         }
     }
 
-    private void apply(Allocation one, SystemAllocationClassifier.Category category, SystemGroupReconciler reconciler) {
+    private void apply(
+            Allocation allocation, SystemAllocationClassifier.Category category, SystemGroupReconciler reconciler) {
         DesiredUpdateCounts counts = reconciler.counts();
         switch (category) {
-            case IGNORED -> reconciler.ignore(one);
-            case UPDATED -> reconciler.change(one);
+            case IGNORED -> reconciler.ignore(allocation);
+            case UPDATED -> reconciler.change(allocation);
             case STOPPED -> {
-                draft.stop(one, StopReason.NOT_NEEDED);
+                draft.stop(allocation, StopReason.NOT_NEEDED);
                 counts.stop++;
             }
             case LOST -> {
-                draft.stop(one, StopReason.LOST);
+                draft.stop(allocation, StopReason.LOST);
                 counts.stop++;
             }
             case MIGRATING -> {
-                draft.stop(one, StopReason.MIGRATING);
+                draft.stop(allocation, StopReason.MIGRATING);
                 counts.migrate++;
             }
             case DISCONNECTING -> {
-                draft.mark(one, Plan.MarkKind.DISCONNECTED);
+                draft.mark(allocation, Plan.MarkKind.DISCONNECTED);
                 counts.disconnect++;
             }
             case RECONNECTING -> {
-                draft.mark(one, Plan.MarkKind.RECONNECTED);
-                reconciler.reconnect(one);
+                draft.mark(allocation, Plan.MarkKind.RECONNECTED);
+                reconciler.reconnect(allocation);
             }
         }
     }
 
     /** Marks an allocation as lost that was stopped but had not ended when its node went down. */
-    private void markStoppedAsLost(Allocation one) {
-        ClientStatus client = one.status().client();
-        if (one.isServerTerminal() && (client == ClientStatus.RUNNING || client == ClientStatus.PENDING)) {
-            NodeRow node = reconcileInput.nodes().node(one.nodeId());
+    private void markStoppedAsLost(Allocation allocation) {
+        ClientStatus client = allocation.status().client();
+        if (allocation.isServerTerminal() && (client == ClientStatus.RUNNING || client == ClientStatus.PENDING)) {
+            NodeRow node = reconcileInput.nodes().node(allocation.nodeId());
             if (node == null || node.status() == NodeStatus.DOWN) {
-                draft.stop(one, StopReason.LOST);
+                draft.stop(allocation, StopReason.LOST);
             }
         }
     }
@@ -201,7 +209,8 @@ public final class SystemReconciler {
     private boolean stopsAnyOf(Deployment deployment) {
         Set<AllocationId> stopped = draft.stopped();
         return reconcileInput.allocations().stream()
-                .anyMatch(one -> one.origin().deploymentId() == deployment.id() && stopped.contains(one.id()));
+                .anyMatch(allocation ->
+                        allocation.origin().deploymentId() == deployment.id() && stopped.contains(allocation.id()));
     }
 
     private static boolean hasMoved(Plan.GroupGoal goal, DeploymentContext deploymentContext) {
@@ -223,10 +232,10 @@ public final class SystemReconciler {
         return Objects.requireNonNull(countsByGroup.computeIfAbsent(group, unused -> new DesiredUpdateCounts()));
     }
 
-    private SystemReconcileResult answer(
+    private SystemReconcileResult result(
             Plan.DeploymentChange change, @Nullable Deployment active, List<String> ruledOut) {
         SortedMap<String, ReconcileResult.DesiredUpdates> desiredUpdates = new TreeMap<>();
-        countsByGroup.forEach((group, one) -> desiredUpdates.put(group, one.total()));
+        countsByGroup.forEach((group, counts) -> desiredUpdates.put(group, counts.total()));
         JobVersion job = reconcileInput.job();
         if (job != null) {
             job.spec().groups().forEach(group -> draft.queued.putIfAbsent(group.name(), 0));

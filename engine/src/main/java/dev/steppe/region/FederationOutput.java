@@ -28,10 +28,10 @@ public final class FederationOutput {
         record Propose(long token, Command command) implements Effect {}
 
         /**
-         * The answer to a submission: registered everywhere and started, or nothing had changed.
+         * The response to a submission: registered everywhere and started, or nothing had changed.
          *
          * @param rolloutId empty if nothing had changed
-         * @param pairs request and answer pairs with each region before the rollout was run, by region
+         * @param pairs request and response pairs with each region before the rollout was run, by region
          */
         record Registered(long clientToken, String rolloutId, long version, SortedMap<String, Integer> pairs)
                 implements Effect {
@@ -42,19 +42,19 @@ public final class FederationOutput {
         }
 
         /**
-         * The answer to an operator's command.
+         * The response to an operator's command.
          *
-         * @param refusal what was not done, one sentence; empty if all was
+         * @param refusal what was not done, a message; empty if all was
          * @param report the rollout afterwards; null if there is none
          */
         record Reported(
                 long clientToken, String refusal, @Nullable RolloutReport report) implements Effect {}
 
-        /** The answer to a submission or command: nothing was done; one sentence. */
-        record Refused(long clientToken, String sentence) implements Effect {}
+        /** The response to a submission or command: nothing was done; a message. */
+        record Refused(long clientToken, String message) implements Effect {}
 
-        /** The outcome of a submission is unknown: it may or may not have been registered; one sentence. */
-        record Unknown(long clientToken, String sentence) implements Effect {}
+        /** The outcome of a submission is unknown: it may or may not have been registered; a message. */
+        record Unknown(long clientToken, String message) implements Effect {}
     }
 
     void addEffect(Effect effect) {

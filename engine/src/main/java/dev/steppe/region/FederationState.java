@@ -10,14 +10,14 @@ import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.InboundRequests.Reply;
 import dev.steppe.region.PendingRequests.Pending;
-import dev.steppe.region.RegionMessage.Answer;
 import dev.steppe.region.RegionMessage.CommandRequest;
 import dev.steppe.region.RegionMessage.Hint;
 import dev.steppe.region.RegionMessage.NotLeader;
 import dev.steppe.region.RegionMessage.Request;
 import dev.steppe.region.RegionMessage.RequestId;
-import dev.steppe.region.RegionMessage.ViewAnswer;
+import dev.steppe.region.RegionMessage.Response;
 import dev.steppe.region.RegionMessage.ViewRequest;
+import dev.steppe.region.RegionMessage.ViewResponse;
 import dev.steppe.region.spi.RegionView;
 import dev.steppe.region.spi.RolloutEvent;
 import dev.steppe.region.spi.RolloutIntent;
@@ -113,7 +113,7 @@ public final class FederationState {
     /**
      * Starts as a follower that knows no leader.
      *
-     * @param watcherAbsence why there is no watcher, as a sentence; empty if there is one
+     * @param watcherAbsence why there is no watcher, as a message; empty if there is one
      */
     public FederationState(Timing timing, RegionDirectory directory, String watcherAbsence) {
         this.directory = directory;
@@ -134,7 +134,7 @@ public final class FederationState {
         changes.start(view, output);
     }
 
-    /** This server no longer leads. Pending events of the watcher are void; submissions get no answer. */
+    /** This server no longer leads. Pending events of the watcher are void; submissions get no response. */
     public void stop(FederationOutput output) {
         isLeading = false;
         leaderId = -1;
@@ -152,12 +152,12 @@ public final class FederationState {
     }
 
     /**
-     * The watcher failed and is not called any more: submissions are refused with {@code sentence}, everything else
+     * The watcher failed and is not called any more: submissions are refused with {@code message}, everything else
      * continues.
      */
-    public void watcherFailed(String sentence, FederationOutput output) {
-        watcherAbsence = sentence;
-        submissions.close(sentence, output);
+    public void watcherFailed(String message, FederationOutput output) {
+        watcherAbsence = message;
+        submissions.close(message, output);
     }
 
     /**
@@ -190,8 +190,8 @@ public final class FederationState {
     }
 
     /**
-     * An operator asks about the rollout of a job or steers it; answered once by an effect with {@code clientToken}.
-     * See {@link RolloutEvent.Commanded}.
+     * An operator queries the rollout of a job or steers it; answered once by an effect with {@code clientToken}. See
+     * {@link RolloutEvent.Commanded}.
      */
     public void command(
             long clientToken, JobKey job, String verb, SortedMap<String, String> arguments, FederationOutput output) {
@@ -317,9 +317,9 @@ public final class FederationState {
             Function<RequestId, Request> message,
             long nowMs,
             FederationOutput output) {
-        Pending one = requests.open(region, intentId, isRegistration, message, nowMs, output);
+        Pending request = requests.open(region, intentId, isRegistration, message, nowMs, output);
         if (directory.isOwn(region)) {
-            deliver(inbound.accept(region, directory.ownMemberId(), one.request, output), nowMs, output);
+            deliver(inbound.accept(region, directory.ownMemberId(), request.request, output), nowMs, output);
         }
     }
 
@@ -334,8 +334,8 @@ public final class FederationState {
             } else {
                 output.addEffect(new Effect.Send(region, memberId, new NotLeader(request.id(), leaderId)));
             }
-        } else if (isLeading && message instanceof Answer answer) {
-            answered(region, memberId, answer, nowMs, output);
+        } else if (isLeading && message instanceof Response response) {
+            answered(region, memberId, response, nowMs, output);
         } else if (isLeading && message instanceof Hint hint) {
             output.addEvent(new RolloutEvent.PeerChanged(region, hint.job()));
         }
@@ -368,28 +368,29 @@ public final class FederationState {
             return;
         }
         if (directory.isOwn(reply.region())) {
-            answered(reply.region(), reply.memberId(), reply.answer(), nowMs, output);
+            answered(reply.region(), reply.memberId(), reply.response(), nowMs, output);
         } else {
-            output.addEffect(new Effect.Send(reply.region(), reply.memberId(), reply.answer()));
+            output.addEffect(new Effect.Send(reply.region(), reply.memberId(), reply.response()));
         }
     }
 
-    private void answered(String region, int memberId, Answer answer, long nowMs, FederationOutput output) {
-        Pending one = requests.complete(region, memberId, answer, nowMs, output);
-        if (one == null) {
+    private void answered(String region, int memberId, Response response, long nowMs, FederationOutput output) {
+        Pending request = requests.complete(region, memberId, response, nowMs, output);
+        if (request == null) {
             return;
         }
-        if (one.isRegistration) {
-            submissions.countPair(jobOf(one.request), region);
+        if (request.isRegistration) {
+            submissions.countPair(jobOf(request.request), region);
         }
-        if (one.request instanceof ViewRequest && answer instanceof ViewAnswer viewAnswer) {
-            submissions.noteLevel(region, viewAnswer.view().level());
-            onView(one.intentId, region, viewAnswer.view(), output);
-        } else if (one.request instanceof CommandRequest && answer instanceof RegionMessage.CommandAnswer done) {
+        if (request.request instanceof ViewRequest && response instanceof ViewResponse viewResponse) {
+            submissions.noteLevel(region, viewResponse.view().level());
+            onView(request.intentId, region, viewResponse.view(), output);
+        } else if (request.request instanceof CommandRequest
+                && response instanceof RegionMessage.CommandResponse done) {
             output.addEvent(
-                    new RolloutEvent.Answered(one.intentId, region, done.outcome(), done.view(), done.detail()));
+                    new RolloutEvent.Answered(request.intentId, region, done.outcome(), done.view(), done.detail()));
         } else {
-            unknown(one, output);
+            unknown(request, output);
         }
     }
 
@@ -418,18 +419,18 @@ public final class FederationState {
         }
     }
 
-    private void unknown(Pending one, FederationOutput output) {
-        if (one.request instanceof ViewRequest) {
-            onView(one.intentId, one.region, null, output);
+    private void unknown(Pending request, FederationOutput output) {
+        if (request.request instanceof ViewRequest) {
+            onView(request.intentId, request.region, null, output);
         } else {
-            output.addEvent(new RolloutEvent.Answered(one.intentId, one.region, VerbOutcome.UNKNOWN, null, ""));
+            output.addEvent(new RolloutEvent.Answered(request.intentId, request.region, VerbOutcome.UNKNOWN, null, ""));
         }
     }
 
     /** The time of {@link #nextDeadlineMs()} has come. */
     public void onTime(long nowMs, FederationOutput output) {
-        for (Pending one : requests.expire(nowMs, output)) {
-            unknown(one, output);
+        for (Pending request : requests.expire(nowMs, output)) {
+            unknown(request, output);
         }
     }
 

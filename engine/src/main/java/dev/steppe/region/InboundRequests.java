@@ -5,13 +5,13 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.FederationOutput.Effect;
-import dev.steppe.region.RegionMessage.Answer;
-import dev.steppe.region.RegionMessage.CommandAnswer;
 import dev.steppe.region.RegionMessage.CommandRequest;
+import dev.steppe.region.RegionMessage.CommandResponse;
 import dev.steppe.region.RegionMessage.Request;
 import dev.steppe.region.RegionMessage.RequestId;
-import dev.steppe.region.RegionMessage.ViewAnswer;
+import dev.steppe.region.RegionMessage.Response;
 import dev.steppe.region.RegionMessage.ViewRequest;
+import dev.steppe.region.RegionMessage.ViewResponse;
 import dev.steppe.region.spi.RegionView;
 import dev.steppe.state.StateView;
 import java.util.TreeMap;
@@ -26,8 +26,8 @@ final class InboundRequests {
     /** Requests in flight; further ones are ignored, and sent again by their senders. */
     private static final int OPEN_MAX_COUNT = 4_096;
 
-    /** An answer and its receiver. */
-    record Reply(String region, int memberId, Answer answer) {}
+    /** A response and its receiver. */
+    record Reply(String region, int memberId, Response response) {}
 
     private record Open(String region, int memberId, Request request) {
         boolean isSame(String otherRegion, RequestId id) {
@@ -53,17 +53,18 @@ final class InboundRequests {
         return ++lastToken;
     }
 
-    /** Accepts a request; returns an answer only if it is refused at once. */
+    /** Accepts a request; returns a response only if it is refused at once. */
     @Nullable
     Reply accept(String region, int memberId, Request request, FederationOutput output) {
-        if (open.size() >= OPEN_MAX_COUNT || open.values().stream().anyMatch(one -> one.isSame(region, request.id()))) {
+        if (open.size() >= OPEN_MAX_COUNT
+                || open.values().stream().anyMatch(inbound -> inbound.isSame(region, request.id()))) {
             return null;
         }
         if (request instanceof CommandRequest commandRequest) {
             String refusal = IntentRules.refusal(commandRequest.command(), region, own);
             if (!refusal.isEmpty()) {
                 return new Reply(
-                        region, memberId, new CommandAnswer(commandRequest.id(), VerbOutcome.REFUSED, null, refusal));
+                        region, memberId, new CommandResponse(commandRequest.id(), VerbOutcome.REFUSED, null, refusal));
             }
         }
         open.put(++lastToken, new Open(region, memberId, request));
@@ -77,22 +78,22 @@ final class InboundRequests {
     /** The own state contains everything that was committed when the request arrived. */
     @Nullable
     Reply readable(long token, StateView view) {
-        Open one = open.remove(token);
-        if (one == null || !(one.request instanceof ViewRequest viewRequest)) {
+        Open request = open.remove(token);
+        if (request == null || !(request.request instanceof ViewRequest viewRequest)) {
             return null;
         }
         RegionView seen = RegionViews.of(own, view, viewRequest.job(), viewRequest.rolloutId());
-        return new Reply(one.region, one.memberId, new ViewAnswer(viewRequest.id(), seen));
+        return new Reply(request.region, request.memberId, new ViewResponse(viewRequest.id(), seen));
     }
 
     /** The command of a request was applied, with {@code outcome}; {@code view} contains its entry. */
     @Nullable
     Reply decided(long token, CommandOutcome outcome, StateView view) {
-        Open one = open.remove(token);
-        if (one == null || !(one.request instanceof CommandRequest commandRequest)) {
+        Open request = open.remove(token);
+        if (request == null || !(request.request instanceof CommandRequest commandRequest)) {
             return null;
         }
-        return new Reply(one.region, one.memberId, answer(commandRequest, outcome, view));
+        return new Reply(request.region, request.memberId, response(commandRequest, outcome, view));
     }
 
     /** The read or proposal failed or is unknown: the sender repeats its request, or times out. */
@@ -100,24 +101,24 @@ final class InboundRequests {
         open.remove(token);
     }
 
-    private CommandAnswer answer(CommandRequest commandRequest, CommandOutcome outcome, StateView view) {
+    private CommandResponse response(CommandRequest commandRequest, CommandOutcome outcome, StateView view) {
         Command command = commandRequest.command();
         String rolloutId = command instanceof Command.MoveRollout move ? move.rolloutId() : "";
         RegionView seen = RegionViews.of(own, view, IntentRules.jobOf(command), rolloutId);
         if (outcome instanceof CommandOutcome.RolloutMoved moved) {
-            return new CommandAnswer(commandRequest.id(), moved.outcome(), seen, refusal(moved));
+            return new CommandResponse(commandRequest.id(), moved.outcome(), seen, refusal(moved));
         }
         if (outcome instanceof CommandOutcome.Refused refused) {
             Command.StageJob stage = IntentRules.stageOf(command);
             boolean isRepeated = stage != null && isStaged(stage, view);
             return isRepeated
-                    ? new CommandAnswer(commandRequest.id(), VerbOutcome.ALREADY, seen, "")
-                    : new CommandAnswer(commandRequest.id(), VerbOutcome.REFUSED, seen, refused.sentence());
+                    ? new CommandResponse(commandRequest.id(), VerbOutcome.ALREADY, seen, "")
+                    : new CommandResponse(commandRequest.id(), VerbOutcome.REFUSED, seen, refused.sentence());
         }
-        return new CommandAnswer(commandRequest.id(), VerbOutcome.APPLIED, seen, "");
+        return new CommandResponse(commandRequest.id(), VerbOutcome.APPLIED, seen, "");
     }
 
-    /** Whether the refused stage had been written before: its answer was lost, and the request was repeated. */
+    /** Whether the refused stage had been written before: its response was lost, and the request was repeated. */
     private static boolean isStaged(Command.StageJob stage, StateView view) {
         Deployment deployment = RegionViews.rolloutDeployment(
                 view, stage.spec().key(), stage.membership().rolloutId());

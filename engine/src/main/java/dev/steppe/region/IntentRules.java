@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What one region may request of another, checked both by the sender and by the receiver; see
- * {@code engine/docs/jobs/rollouts.md}, Requests between regions. A refusal is a sentence; empty means allowed.
+ * {@code engine/docs/jobs/rollouts.md}, Requests between regions. A refusal is a message; empty means allowed.
  */
 final class IntentRules {
     private IntentRules() {}

@@ -2,10 +2,10 @@ package dev.steppe.region;
 
 import dev.steppe.deadline.DeadlineQueue;
 import dev.steppe.region.FederationOutput.Effect;
-import dev.steppe.region.RegionMessage.Answer;
 import dev.steppe.region.RegionMessage.NotLeader;
 import dev.steppe.region.RegionMessage.Request;
 import dev.steppe.region.RegionMessage.RequestId;
+import dev.steppe.region.RegionMessage.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that wait for an answer. An unanswered request is sent again, with the same id, to the next server of its
+ * Requests that wait for a response. An unanswered request is sent again, with the same id, to the next server of its
  * region, until it times out; then its outcome is unknown. Owned by {@link FederationState}.
  */
 final class PendingRequests {
@@ -27,7 +27,7 @@ final class PendingRequests {
         final Request request;
         /** The intent that caused the request. */
         final long intentId;
-        /** Whether it belongs to a registration, whose request and answer pairs are counted. */
+        /** Whether it belongs to a registration, whose request and response pairs are counted. */
         final boolean isRegistration;
 
         private final long deadlineMs;
@@ -64,7 +64,7 @@ final class PendingRequests {
         lastSequence = 0;
     }
 
-    /** Forgets every request; their answers are ignored. */
+    /** Forgets every request; their responses are ignored. */
     void forget() {
         pending.clear();
         deadlines.clear();
@@ -83,52 +83,53 @@ final class PendingRequests {
             long nowMs,
             FederationOutput output) {
         RequestId id = new RequestId(term, RequestId.READS_LEVELS + ++lastSequence);
-        Pending one = new Pending(region, message.apply(id), intentId, isRegistration, nowMs + timing.requestMs());
-        deadlines.set(id.sequence(), one.deadlineMs);
-        pending.put(id.sequence(), one);
+        Pending request = new Pending(region, message.apply(id), intentId, isRegistration, nowMs + timing.requestMs());
+        deadlines.set(id.sequence(), request.deadlineMs);
+        pending.put(id.sequence(), request);
         if (!directory.isOwn(region)) {
-            send(one, directory.leader(region), nowMs, output);
+            send(request, directory.leader(region), nowMs, output);
         }
-        return one;
+        return request;
     }
 
-    private void send(Pending one, int memberId, long nowMs, FederationOutput output) {
-        one.memberId = memberId;
-        deadlines.set(one.request.id().sequence(), Math.min(one.deadlineMs, nowMs + timing.resendMs()));
-        output.addEffect(new Effect.Send(one.region, memberId, one.request));
+    private void send(Pending request, int memberId, long nowMs, FederationOutput output) {
+        request.memberId = memberId;
+        deadlines.set(request.request.id().sequence(), Math.min(request.deadlineMs, nowMs + timing.resendMs()));
+        output.addEffect(new Effect.Send(request.region, memberId, request.request));
     }
 
-    /** Removes and returns the request that {@code answer} completes; null if it completes none. */
+    /** Removes and returns the request that {@code response} completes; null if it completes none. */
     @Nullable
-    Pending complete(String region, int memberId, Answer answer, long nowMs, FederationOutput output) {
-        Pending one = answer.id().term() == term ? pending.get(answer.id().sequence()) : null;
-        if (one == null || !one.region.equals(region)) {
+    Pending complete(String region, int memberId, Response response, long nowMs, FederationOutput output) {
+        Pending request =
+                response.id().term() == term ? pending.get(response.id().sequence()) : null;
+        if (request == null || !request.region.equals(region)) {
             return null;
         }
-        if (answer instanceof NotLeader elsewhere) {
-            redirect(one, memberId, elsewhere.leaderId(), nowMs, output);
+        if (response instanceof NotLeader elsewhere) {
+            redirect(request, memberId, elsewhere.leaderId(), nowMs, output);
             return null;
         }
         if (!directory.isOwn(region)) {
             directory.setLeader(region, memberId);
         }
-        pending.remove(answer.id().sequence());
-        deadlines.remove(answer.id().sequence());
-        return one;
+        pending.remove(response.id().sequence());
+        deadlines.remove(response.id().sequence());
+        return request;
     }
 
     /**
-     * Sends the request to the leader that the answer names, but not in circles; otherwise the next repetition tries
+     * Sends the request to the leader that the response names, but not in circles; otherwise the next repetition tries
      * another server.
      */
-    private void redirect(Pending one, int memberId, int leaderId, long nowMs, FederationOutput output) {
-        if (one.memberId != memberId) {
+    private void redirect(Pending request, int memberId, int leaderId, long nowMs, FederationOutput output) {
+        if (request.memberId != memberId) {
             return;
         }
         if (leaderId != memberId
-                && directory.setLeader(one.region, leaderId)
-                && one.redirectCount++ < REDIRECTS_MAX_COUNT) {
-            send(one, leaderId, nowMs, output);
+                && directory.setLeader(request.region, leaderId)
+                && request.redirectCount++ < REDIRECTS_MAX_COUNT) {
+            send(request, leaderId, nowMs, output);
         }
     }
 

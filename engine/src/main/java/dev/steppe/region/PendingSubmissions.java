@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Unanswered submissions of this region, at most one for each job. Also counts the request and answer pairs with each
+ * Unanswered submissions of this region, at most one for each job. Also counts the request and response pairs with each
  * region: two before a job is run. Owned by {@link FederationState}.
  */
 final class PendingSubmissions {
@@ -92,7 +92,7 @@ final class PendingSubmissions {
         output.addEvent(new RolloutEvent.Commanded(lastTicket, job, "", verb, arguments));
     }
 
-    /** The watcher's answer to a command; ignored if the ticket is unknown. */
+    /** The watcher's response to a command; ignored if the ticket is unknown. */
     void report(RolloutIntent.Report report, FederationOutput output) {
         Long clientToken = commands.remove(report.requestId());
         if (clientToken != null) {
@@ -111,27 +111,28 @@ final class PendingSubmissions {
                         + String.join(", ", directory.regions());
             }
         }
-        boolean isOpen = open.values().stream().anyMatch(one -> one.job.equals(job.key()));
+        boolean isOpen = open.values().stream().anyMatch(submission -> submission.job.equals(job.key()));
         return isOpen ? "another submission of " + job.key() + " is under way here: submit again when it is over" : "";
     }
 
-    /** The watcher's answer; ignored if the ticket is unknown. */
+    /** The watcher's response; ignored if the ticket is unknown. */
     void reply(RolloutIntent.Reply reply, FederationOutput output) {
-        Open one = open.remove(reply.requestId());
-        if (one == null) {
+        Open submission = open.remove(reply.requestId());
+        if (submission == null) {
             return;
         }
         output.addEffect(
                 reply.refusal().isEmpty()
-                        ? new Effect.Registered(one.clientToken, reply.rolloutId(), reply.version(), one.pairs)
-                        : new Effect.Refused(one.clientToken, reply.refusal()));
+                        ? new Effect.Registered(
+                                submission.clientToken, reply.rolloutId(), reply.version(), submission.pairs)
+                        : new Effect.Refused(submission.clientToken, reply.refusal()));
     }
 
     /** {@code region} answered a request that belongs to the registration of {@code job}. */
     void countPair(JobKey job, String region) {
-        for (Open one : open.values()) {
-            if (one.job.equals(job)) {
-                one.pairs.merge(region, 1, Integer::sum);
+        for (Open submission : open.values()) {
+            if (submission.job.equals(job)) {
+                submission.pairs.merge(region, 1, Integer::sum);
             }
         }
     }
@@ -140,10 +141,10 @@ final class PendingSubmissions {
      * Answers all submissions and commands: their outcome is unknown. Tickets are not reused, so that a late reply of
      * the watcher matches nothing.
      */
-    void close(String sentence, FederationOutput output) {
-        open.values().forEach(one -> output.addEffect(new Effect.Unknown(one.clientToken, sentence)));
+    void close(String message, FederationOutput output) {
+        open.values().forEach(submission -> output.addEffect(new Effect.Unknown(submission.clientToken, message)));
         open.clear();
-        commands.values().forEach(token -> output.addEffect(new Effect.Unknown(token, sentence)));
+        commands.values().forEach(token -> output.addEffect(new Effect.Unknown(token, message)));
         commands.clear();
     }
 }

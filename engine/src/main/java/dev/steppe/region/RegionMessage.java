@@ -12,13 +12,13 @@ public sealed interface RegionMessage {
      * The id of a request: unique within the requesting region, because a term has one leader.
      *
      * @param term the requesting leader's
-     * @param sequence 1 and up within the term, above {@link #READS_LEVELS}; builds of the first release begin at 1
+     * @param sequence 1 and up within the term, above {@link #READS_LEVELS}; builds of release e3bee49 begin at 1
      */
     record RequestId(long term, long sequence) {
         /** Requests above this number are answered with views that contain the level of the region. */
         static final long READS_LEVELS = 1L << 62;
 
-        /** Whether whoever asks can read views that contain the level of the region. */
+        /** Whether the requester can read views that contain the level of the region. */
         boolean readsLevels() {
             return sequence > READS_LEVELS;
         }
@@ -26,12 +26,12 @@ public sealed interface RegionMessage {
 
     /** A request; the same id may arrive more than once. */
     sealed interface Request extends RegionMessage {
-        /** Returned in the answer. */
+        /** Returned in the response. */
         RequestId id();
     }
 
-    /** An answer. */
-    sealed interface Answer extends RegionMessage {
+    /** A response. */
+    sealed interface Response extends RegionMessage {
         /** The request's. */
         RequestId id();
     }
@@ -42,20 +42,20 @@ public sealed interface RegionMessage {
     /** Requests that a command is written: a {@link Command.StageJob} or a {@link Command.MoveRollout}. */
     record CommandRequest(RequestId id, Command command) implements Request {}
 
-    /** The answer to a {@link ViewRequest}. */
-    record ViewAnswer(RequestId id, RegionView view) implements Answer {}
+    /** The response to a {@link ViewRequest}. */
+    record ViewResponse(RequestId id, RegionView view) implements Response {}
 
     /**
-     * The answer to a {@link CommandRequest}.
+     * The response to a {@link CommandRequest}.
      *
      * @param view the state of the region afterwards; null if nothing was proposed
-     * @param detail why it was refused; one sentence, else empty
+     * @param detail why it was refused; a message, else empty
      */
-    record CommandAnswer(
-            RequestId id, VerbOutcome outcome, @Nullable RegionView view, String detail) implements Answer {}
+    record CommandResponse(
+            RequestId id, VerbOutcome outcome, @Nullable RegionView view, String detail) implements Response {}
 
     /** This server does not lead its region; {@code leaderId} is the leader, -1 if unknown. */
-    record NotLeader(RequestId id, int leaderId) implements Answer {}
+    record NotLeader(RequestId id, int leaderId) implements Response {}
 
     /** A rollout of this job changed in the sender's region. Not answered; may be lost. */
     record Hint(JobKey job) implements RegionMessage {}

@@ -12,13 +12,13 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.VerbOutcome;
-import dev.steppe.region.RegionMessage.CommandAnswer;
 import dev.steppe.region.RegionMessage.CommandRequest;
+import dev.steppe.region.RegionMessage.CommandResponse;
 import dev.steppe.region.RegionMessage.Hint;
 import dev.steppe.region.RegionMessage.NotLeader;
 import dev.steppe.region.RegionMessage.RequestId;
-import dev.steppe.region.RegionMessage.ViewAnswer;
 import dev.steppe.region.RegionMessage.ViewRequest;
+import dev.steppe.region.RegionMessage.ViewResponse;
 import dev.steppe.region.spi.RegionView;
 import java.util.Optional;
 import org.agrona.DirectBuffer;
@@ -59,16 +59,16 @@ public final class RegionMessageCodec {
             id(ASK, commandRequest.id());
             int commandOffset = writer.offset() + Integer.BYTES;
             writer.nested(commands.encode(commandRequest.command(), buffer, commandOffset));
-        } else if (message instanceof ViewAnswer viewAnswer) {
-            boolean hasLevel = hasLevel(viewAnswer.id(), viewAnswer.view());
-            id(hasLevel ? SEEN_WITH_LEVEL : SEEN, viewAnswer.id());
-            view(viewAnswer.view(), hasLevel);
-        } else if (message instanceof CommandAnswer answered) {
-            boolean hasLevel = hasLevel(answered.id(), answered.view());
-            id(hasLevel ? ANSWERED_WITH_LEVEL : ANSWERED, answered.id());
-            writer.word(answered.outcome()).text(answered.detail()).flag(answered.view() != null);
-            if (answered.view() != null) {
-                view(answered.view(), hasLevel);
+        } else if (message instanceof ViewResponse viewResponse) {
+            boolean hasLevel = hasLevel(viewResponse.id(), viewResponse.view());
+            id(hasLevel ? SEEN_WITH_LEVEL : SEEN, viewResponse.id());
+            view(viewResponse.view(), hasLevel);
+        } else if (message instanceof CommandResponse response) {
+            boolean hasLevel = hasLevel(response.id(), response.view());
+            id(hasLevel ? ANSWERED_WITH_LEVEL : ANSWERED, response.id());
+            writer.word(response.outcome()).text(response.detail()).flag(response.view() != null);
+            if (response.view() != null) {
+                view(response.view(), hasLevel);
             }
         } else if (message instanceof NotLeader notLeader) {
             id(NOT_LEADER, notLeader.id());
@@ -90,12 +90,12 @@ public final class RegionMessageCodec {
         writer.job(job);
     }
 
-    /** At level 0, a region writes what the first release wrote. */
+    /** At level 0, a region writes what release e3bee49 wrote. */
     private static boolean hasLevel(RequestId id, @Nullable RegionView view) {
         return id.readsLevels() && view != null && view.level() > 0;
     }
 
-    /** Without the level, a view contains only what the first release can read. */
+    /** Without the level, a view contains only what release e3bee49 can read. */
     private void view(RegionView view, boolean hasLevel) {
         writer.text(view.region()).i64(view.index()).i64(view.logTimeMs());
         key(view.job());
@@ -156,8 +156,8 @@ public final class RegionMessageCodec {
         return switch (kind) {
             case LOOK -> new ViewRequest(readId(), readKey(), reader.text());
             case ASK -> new CommandRequest(readId(), readCommand(buffer));
-            case SEEN -> new ViewAnswer(readId(), readView(false));
-            case SEEN_WITH_LEVEL -> new ViewAnswer(readMarkedId(), readView(true));
+            case SEEN -> new ViewResponse(readId(), readView(false));
+            case SEEN_WITH_LEVEL -> new ViewResponse(readMarkedId(), readView(true));
             case ANSWERED -> readAnswered(readId(), false);
             case ANSWERED_WITH_LEVEL -> readAnswered(readMarkedId(), true);
             case NOT_LEADER -> new NotLeader(readId(), reader.i32());
@@ -198,14 +198,14 @@ public final class RegionMessageCodec {
         return command;
     }
 
-    private CommandAnswer readAnswered(RequestId id, boolean hasLevel) throws MalformedBytes {
+    private CommandResponse readAnswered(RequestId id, boolean hasLevel) throws MalformedBytes {
         VerbOutcome outcome = reader.word(VerbOutcome.class);
         String detail = reader.text();
         RegionView view = reader.flag() ? readView(hasLevel) : null;
         if (hasLevel && view == null) {
             throw new MalformedBytes("an answer announces a view and has none");
         }
-        return new CommandAnswer(id, outcome, view, detail);
+        return new CommandResponse(id, outcome, view, detail);
     }
 
     private RegionView readView(boolean hasLevel) throws MalformedBytes {

@@ -32,13 +32,13 @@ final class AmountCheck {
         warn(isTaskWarned, ofJob(job));
     }
 
-    private static void warn(AtomicBoolean isWarned, String sentence) {
-        if (!sentence.isEmpty() && isWarned.compareAndSet(false, true)) {
-            LOG.log(System.Logger.Level.WARNING, sentence);
+    private static void warn(AtomicBoolean isWarned, String message) {
+        if (!message.isEmpty() && isWarned.compareAndSet(false, true)) {
+            LOG.log(System.Logger.Level.WARNING, message);
         }
     }
 
-    /** What is suspicious, one sentence; empty if nothing is. */
+    /** What is suspicious, a message; empty if nothing is. */
     static String ofNode(Node node) {
         Resources capacity = node.capacity();
         if (capacity.cpuMhz() < NODE_MIN_MHZ) {

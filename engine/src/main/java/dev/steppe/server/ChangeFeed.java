@@ -50,8 +50,8 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
     public void onView(StateView view) {
         latest = view; // Before the subscriptions are read: a new one sees this view, or is seen here.
         Feeding[] all = feedings;
-        for (Feeding one : all) {
-            one.missed.add(view);
+        for (Feeding other : all) {
+            other.missed.add(view);
         }
         if (all.length > 0) {
             LockSupport.unpark(thread);
@@ -89,7 +89,7 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
 
     private synchronized void remove(Feeding feeding) {
         feeding.isOver = true;
-        feedings = Arrays.stream(feedings).filter(one -> one != feeding).toArray(Feeding[]::new);
+        feedings = Arrays.stream(feedings).filter(other -> other != feeding).toArray(Feeding[]::new);
     }
 
     private void run() {
@@ -105,8 +105,8 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
     /** Hands each subscription with news to its executor; false if one of them rejected it. */
     boolean dispatch() {
         boolean areAllTaken = true;
-        for (Feeding one : feedings) {
-            areAllTaken &= one.offer();
+        for (Feeding other : feedings) {
+            areAllTaken &= other.offer();
         }
         return areAllTaken;
     }

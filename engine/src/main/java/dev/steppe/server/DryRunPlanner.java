@@ -84,9 +84,9 @@ final class DryRunPlanner {
         if (multiregion == null) {
             return planHere(job, basis);
         }
-        for (Multiregion.RegionSpec one : multiregion.regions()) {
-            if (one.name().equals(region)) {
-                return planHere(Interpolation.copyFor(job, one), basis);
+        for (Multiregion.RegionSpec spec : multiregion.regions()) {
+            if (spec.name().equals(region)) {
+                return planHere(Interpolation.copyFor(job, spec), basis);
             }
         }
         return DryRun.refused("region " + region + " is not among those of the job, "
@@ -148,7 +148,8 @@ final class DryRunPlanner {
                     placements(name),
                     failure(name),
                     verdicts.stream()
-                            .map(one -> new DryRun.NodeVerdict(one.nodeId(), one.reasons(), amounts(one)))
+                            .map(verdict ->
+                                    new DryRun.NodeVerdict(verdict.nodeId(), verdict.reasons(), amounts(verdict)))
                             .toList(),
                     remedy(name, verdicts)));
         }
@@ -186,7 +187,7 @@ final class DryRunPlanner {
             if (place.group().equals(group)) {
                 int position = row;
                 List<AllocationId> preempted = plan.evictions().stream()
-                        .filter(one -> one.place() == position)
+                        .filter(eviction -> eviction.place() == position)
                         .map(Plan.Eviction::id)
                         .toList();
                 placements.add(new Placement(place.ordinal(), place.nodeId(), place.canary(), preempted));
@@ -196,9 +197,9 @@ final class DryRunPlanner {
     }
 
     private @Nullable GroupFailure failure(String group) {
-        for (GroupFailure one : explanation.attempt().failures()) {
-            if (one.group().equals(group)) {
-                return one;
+        for (GroupFailure failure : explanation.attempt().failures()) {
+            if (failure.group().equals(group)) {
+                return failure;
             }
         }
         return null;
@@ -206,10 +207,15 @@ final class DryRunPlanner {
 
     private DryRun.@Nullable Remedy remedy(String group, List<NodeVerdict> verdicts) {
         Remedy remedy = explanation.remedies().get(group);
-        for (NodeVerdict one : verdicts) {
-            if (remedy != null && one.nodeId().equals(remedy.nodeId())) {
+        for (NodeVerdict verdict : verdicts) {
+            if (remedy != null && verdict.nodeId().equals(remedy.nodeId())) {
                 return new DryRun.Remedy(
-                        group, one.nodeId(), remedy.less(), remedy.conditions(), amounts(one), remedy.sentence());
+                        group,
+                        verdict.nodeId(),
+                        remedy.less(),
+                        remedy.conditions(),
+                        amounts(verdict),
+                        remedy.message());
             }
         }
         return null;

@@ -154,16 +154,16 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         return PeerPolicy.member(memberId, regionPolicy);
     }
 
-    /** Answers a client; an answer too large for a frame becomes a refusal. On the leader agent. */
-    private void answer(Link link, GatewayMessage.Answer answer) {
+    /** Answers a client; a response too large for a frame becomes a refusal. On the leader agent. */
+    private void respond(Link link, GatewayMessage.Answer response) {
         if (failStop.isStopped()) {
             return;
         }
-        int lengthBytes = gateway.encode(answer, link.peerLevel(), scratch, 0);
+        int lengthBytes = gateway.encode(response, link.peerLevel(), scratch, 0);
         if (lengthBytes > link.frameMaxBytes()) {
             Refusal refusal = Refusal.of(RefusalCode.RESPONSE_TOO_LARGE, lengthBytes, link.frameMaxBytes());
             lengthBytes = gateway.encode(
-                    new GatewayMessage.Refused(answer.requestId(), refusal), link.peerLevel(), scratch, 0);
+                    new GatewayMessage.Refused(response.requestId(), refusal), link.peerLevel(), scratch, 0);
         }
         if (link.offer(scratch, 0, lengthBytes) != OfferVerdict.SENT) {
             link.close(); // The peer does not read: a new link starts clean.
@@ -231,8 +231,8 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
                 if (isOfOtherRegion(link)) {
                     RegionMessage message = regionReader.decode(buffer, offset, length);
                     leader.post(new LeaderMessage.FromRegion(message, link.peer()));
-                } else if (gatewayReader.decode(buffer, offset, length) instanceof GatewayMessage.Ask ask) {
-                    handleRequest(link, ask);
+                } else if (gatewayReader.decode(buffer, offset, length) instanceof GatewayMessage.Ask request) {
+                    handleRequest(link, request);
                 } else {
                     link.close();
                 }
@@ -249,18 +249,19 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         public void onUnsupported(Link link, DirectBuffer buffer, int offset, int length) {
             if (isOfOtherRegion(link)) {
                 regionReader.commandRequestIdOf(buffer, offset, length).ifPresent(id -> {
-                    String sentence = "server " + link.peer().memberId() + " of region "
+                    String message = "server " + link.peer().memberId() + " of region "
                             + link.peer().region()
                             + " is of an older build that does not know this request: upgrade it";
-                    RegionMessage refusal = new RegionMessage.CommandAnswer(id, VerbOutcome.REFUSED, null, sentence);
+                    RegionMessage refusal = new RegionMessage.CommandResponse(id, VerbOutcome.REFUSED, null, message);
                     leader.post(new LeaderMessage.FromRegion(refusal, link.peer()));
                 });
             }
         }
 
-        private void handleRequest(Link link, GatewayMessage.Ask ask) {
-            if (!leader.post(new LeaderMessage.Request(ask, principalOf(link), answer -> answer(link, answer)))) {
-                int lengthBytes = gatewayReader.encode(new GatewayMessage.Busy(ask.requestId()), busy, 0);
+        private void handleRequest(Link link, GatewayMessage.Ask request) {
+            if (!leader.post(
+                    new LeaderMessage.Request(request, principalOf(link), response -> respond(link, response)))) {
+                int lengthBytes = gatewayReader.encode(new GatewayMessage.Busy(request.requestId()), busy, 0);
                 if (link.offer(busy, 0, lengthBytes) != OfferVerdict.SENT) {
                     link.close();
                 }
@@ -275,7 +276,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         }
 
         @Override
-        public void onRefused(String address, String sentence) {
+        public void onRefused(String address, String message) {
             // The peer is not up yet, or was refused: the transport connects again, and counts.
         }
     }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /**
  * Sends the requests of an embedder to the leader, and waits for views that are new enough. Every future ends: with its
- * answer, or with the reason if the engine ends first. Thread-safe.
+ * response, or with the reason if the engine ends first. Thread-safe.
  */
 final class LeaderClient {
     static final String CLOSED = "the engine was closed before the outcome was known";
@@ -47,23 +47,23 @@ final class LeaderClient {
     CompletableFuture<EngineAnswer> send(LongFunction<Ask> message) {
         CompletableFuture<EngineAnswer> future = new CompletableFuture<>();
         long requestId = requests.open(reason -> complete(future, () -> new EngineAnswer.Unknown(reason)));
-        server.request(message, answer -> {
+        server.request(message, response -> {
             requests.close(requestId);
-            if (answer instanceof GatewayMessage.Accepted accepted && accepted.index() > 0) {
+            if (response instanceof GatewayMessage.Accepted accepted && accepted.index() > 0) {
                 hasNewEntry = true;
             }
-            complete(future, () -> answerOf(answer));
+            complete(future, () -> responseOf(response));
         });
         return future;
     }
 
-    /** What {@code result} finds in the answer; cancelled with the reason if that is nothing, or the engine ends. */
+    /** What {@code result} finds in the response; cancelled with the reason if that is nothing, or the engine ends. */
     <T> CompletableFuture<T> read(LongFunction<Ask> message, Function<Answer, Optional<T>> result) {
         CompletableFuture<T> future = new CompletableFuture<>();
         long requestId = requests.open(reason -> cancel(future, reason));
-        server.request(message, answer -> {
+        server.request(message, response -> {
             requests.close(requestId);
-            result.apply(answer)
+            result.apply(response)
                     .ifPresentOrElse(found -> complete(future, () -> found), () -> cancel(future, busyReason()));
         });
         return future;
@@ -78,11 +78,12 @@ final class LeaderClient {
         requests.call(() -> future.completeExceptionally(new CancellationException(reason)));
     }
 
-    /** Sends a request whose answer does not matter; false if it was not taken. */
+    /** Sends a request whose response does not matter; false if it was not taken. */
     boolean isTaken(LongFunction<Ask> message) {
-        CompletableFuture<Answer> answer = server.request(message);
-        return !answer.isDone()
-                || !(answer.join() instanceof GatewayMessage.Busy || answer.join() instanceof GatewayMessage.Unknown);
+        CompletableFuture<Answer> response = server.request(message);
+        return !response.isDone()
+                || !(response.join() instanceof GatewayMessage.Busy
+                        || response.join() instanceof GatewayMessage.Unknown);
     }
 
     /** Whether the view has everything that was committed before the engine was opened. */
@@ -100,8 +101,8 @@ final class LeaderClient {
                 : read(GatewayMessage.Read::new, this::viewAfter);
     }
 
-    private Optional<StateView> viewAfter(Answer answer) {
-        return answer instanceof GatewayMessage.Accepted ? Optional.of(server.view()) : Optional.empty();
+    private Optional<StateView> viewAfter(Answer response) {
+        return response instanceof GatewayMessage.Accepted ? Optional.of(server.view()) : Optional.empty();
     }
 
     /** The same, however long there is no leader. */
@@ -115,8 +116,8 @@ final class LeaderClient {
     }
 
     private void awaitCurrent(CompletableFuture<StateView> future) {
-        server.request(GatewayMessage.Read::new, answer -> {
-            if (answer instanceof GatewayMessage.Accepted || !server.isRunning()) {
+        server.request(GatewayMessage.Read::new, response -> {
+            if (response instanceof GatewayMessage.Accepted || !server.isRunning()) {
                 future.complete(server.view());
             } else {
                 LATER.execute(() -> awaitCurrent(future));
@@ -139,8 +140,8 @@ final class LeaderClient {
                 complete(future, () -> result.apply(view));
             }
         });
-        Consumer<Answer> current = answer -> {
-            if (!(answer instanceof GatewayMessage.Accepted) || !server.post(message)) {
+        Consumer<Answer> current = response -> {
+            if (!(response instanceof GatewayMessage.Accepted) || !server.post(message)) {
                 requests.end(requestId, busyReason());
             }
         };
@@ -165,8 +166,8 @@ final class LeaderClient {
         if (status.start().isWaiting()) {
             return "the cluster has not started, as not every first member is heard of: "
                     + status.start().awaited().stream()
-                            .map(one ->
-                                    "member " + one.memberId() + " at " + one.address() + " (" + one.sentence() + ")")
+                            .map(awaited -> "member " + awaited.memberId() + " at " + awaited.address() + " ("
+                                    + awaited.sentence() + ")")
                             .collect(Collectors.joining(", "));
         }
         return isAlone || status.leaderId() > 0
@@ -179,23 +180,23 @@ final class LeaderClient {
         return fault == null ? CLOSED : OpenRequests.afterFault(fault);
     }
 
-    private EngineAnswer answerOf(Answer answer) {
+    private EngineAnswer responseOf(Answer response) {
         if (server.fault() != null) {
-            return new EngineAnswer.Unknown(endReason()); // An answer given after a fault is not reliable.
+            return new EngineAnswer.Unknown(endReason()); // A response given after a fault is not reliable.
         }
-        if (answer instanceof GatewayMessage.Accepted accepted) {
+        if (response instanceof GatewayMessage.Accepted accepted) {
             return new EngineAnswer.Accepted(accepted.index(), accepted.version());
         }
-        if (answer instanceof GatewayMessage.Refused refused) {
+        if (response instanceof GatewayMessage.Refused refused) {
             return new EngineAnswer.Refused(refused.sentence());
         }
-        if (answer instanceof GatewayMessage.ConditionFailed failed) {
+        if (response instanceof GatewayMessage.ConditionFailed failed) {
             return new EngineAnswer.Refused(failed.sentence());
         }
-        if (answer instanceof GatewayMessage.Busy) {
+        if (response instanceof GatewayMessage.Busy) {
             return new EngineAnswer.Busy();
         }
         return new EngineAnswer.Unknown(
-                answer instanceof GatewayMessage.Unknown unknown ? unknown.sentence() : "the engine stopped");
+                response instanceof GatewayMessage.Unknown unknown ? unknown.sentence() : "the engine stopped");
     }
 }

@@ -29,7 +29,8 @@ final class OpenRequests implements RegionServer.FaultListener {
     }
 
     /**
-     * Registers a request and returns its id; {@code ending} receives the reason if the request ends without an answer.
+     * Registers a request and returns its id; {@code ending} receives the reason if the request ends without a
+     * response.
      */
     long open(Consumer<String> ending) {
         long id = nextId.getAndIncrement();
@@ -42,7 +43,7 @@ final class OpenRequests implements RegionServer.FaultListener {
         endings.remove(id);
     }
 
-    /** Ends the request without an answer, for that reason; without effect if it was answered. */
+    /** Ends the request without a response, for that reason; without effect if it was answered. */
     void end(long id, String reason) {
         Consumer<String> ending = endings.remove(id);
         if (ending != null) {
@@ -84,7 +85,7 @@ final class OpenRequests implements RegionServer.FaultListener {
         }
     }
 
-    static String afterFault(String sentence) {
-        return "the engine has ended after a fault: " + sentence;
+    static String afterFault(String message) {
+        return "the engine has ended after a fault: " + message;
     }
 }

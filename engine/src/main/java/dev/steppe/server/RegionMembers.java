@@ -31,11 +31,11 @@ record RegionMembers(
         boolean isAlone) implements MemberLinks {
     private static final LeaderRequests.Patience UNLIMITED = new LeaderRequests.Patience(
             LeaderRequests.Patience.WITHOUT_LIMIT, LeaderRequests.Patience.WITHOUT_LIMIT, false);
-    private static final LeaderRequests.Patience PATIENCE = new LeaderRequests.Patience(10_000, 30_000, false);
+    private static final LeaderRequests.Patience TIMEOUT = new LeaderRequests.Patience(10_000, 30_000, false);
 
     @Override
-    public LeaderRequests.Patience patience() {
-        return isAlone ? UNLIMITED : PATIENCE;
+    public LeaderRequests.Patience timeout() {
+        return isAlone ? UNLIMITED : TIMEOUT;
     }
 
     @Override

@@ -202,7 +202,7 @@ public final class RegionServer implements AutoCloseable {
                 : HeartbeatConfig.every(heartbeatMs).ttlMs(view().nodes().nodeCount());
     }
 
-    /** Why no history is kept although it is configured, one sentence; null if it is kept or not configured. */
+    /** Why no history is kept although it is configured, a message; null if it is kept or not configured. */
     public @Nullable String archiveFault() {
         Archive archive = parts.archive();
         return archive == null ? null : archive.fault();
@@ -228,7 +228,7 @@ public final class RegionServer implements AutoCloseable {
         failStop.halt(HaltSwitch.FAULT, String.valueOf(fault.getMessage()), fault);
     }
 
-    /** The fault that ended this server, one sentence; null if there was none. */
+    /** The fault that ended this server, a message; null if there was none. */
     public @Nullable String fault() {
         HaltSwitch.Halt fault = failStop.fault();
         return fault == null ? null : fault.sentence();
@@ -237,17 +237,17 @@ public final class RegionServer implements AutoCloseable {
     /**
      * Submits a request. Clients may send {@code Beat}, {@code Renew}, {@code Sync}, {@code Submit}, {@code Steer}, and
      * {@code Propose} with a {@code Command.OfClient}. The process itself may also propose a
-     * {@code Command.OfOperator}. Any other command is refused with a sentence, and a follower answers
+     * {@code Command.OfOperator}. Any other command is refused with a message, and a follower answers
      * {@code NotLeader}; {@link #request} finds the leader.
      *
-     * <p>False means back-pressure, or that this server has ended: the request was not taken, and {@code answered} is
+     * <p>False means back-pressure, or that this server has ended: the request was not taken, and {@code onResponse} is
      * not called. Otherwise it is called once, on an agent of this server or on the thread that ends it; after a fault
      * with {@code Unknown} and the reason. It must not block, nor close this server; what it throws is logged.
      */
-    public boolean ask(Ask ask, Consumer<Answer> answered) {
-        Required.value("ask", ask);
-        Required.value("answered", answered);
-        return post(ask.requestId(), answered, open -> new LeaderMessage.Request(ask, false, open));
+    public boolean ask(Ask request, Consumer<Answer> onResponse) {
+        Required.value("ask", request);
+        Required.value("answered", onResponse);
+        return post(request.requestId(), onResponse, open -> new LeaderMessage.Request(request, false, open));
     }
 
     /**
@@ -256,24 +256,24 @@ public final class RegionServer implements AutoCloseable {
      * {@link ServerConfig.Lanes}; a member that is not listed there is reached on the port after its Raft port.
      *
      * <p>The request is sent again while no server leads, at most for 10 s, and is then answered {@code Busy}. It is
-     * never carried out twice: if the link or the leadership ends in between, the answer is {@code Unknown}. After an
+     * never carried out twice: if the link or the leadership ends in between, the response is {@code Unknown}. After an
      * {@code Accepted}, {@link #view()} has the accepted entry. The future completes on an agent of this server, or on
      * the thread that ends it: dependents must neither block nor close this server.
      *
-     * @param ask makes the request from its id
+     * @param request makes the request from its id
      */
-    public CompletableFuture<Answer> request(LongFunction<Ask> ask) {
+    public CompletableFuture<Answer> request(LongFunction<Ask> request) {
         CompletableFuture<Answer> answered = new CompletableFuture<>();
-        request(Required.value("ask", ask), answered::complete);
+        request(Required.value("ask", request), answered::complete);
         return answered;
     }
 
-    /** The same; {@code answered} is called in any case. */
-    void request(LongFunction<Ask> ask, Consumer<Answer> answered) {
+    /** The same; {@code onResponse} is called in any case. */
+    void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
         long requestId = nextRequestId.getAndIncrement();
-        Ask made = ask.apply(requestId);
-        if (!post(requestId, answered, open -> new LeaderMessage.ToLeader(made, open))) {
-            answered.accept(
+        Ask made = request.apply(requestId);
+        if (!post(requestId, onResponse, open -> new LeaderMessage.ToLeader(made, open))) {
+            onResponse.accept(
                     isRunning()
                             ? new GatewayMessage.Busy(requestId)
                             : new GatewayMessage.Unknown(requestId, "the server has ended"));
@@ -281,31 +281,31 @@ public final class RegionServer implements AutoCloseable {
     }
 
     private boolean post(
-            long requestId, Consumer<Answer> answered, Function<OpenRequest, LeaderMessage.External> message) {
-        OpenRequest open = new OpenRequest(requestId, answered);
+            long requestId, Consumer<Answer> onResponse, Function<OpenRequest, LeaderMessage.External> message) {
+        OpenRequest open = new OpenRequest(requestId, onResponse);
         openRequests.add(open);
         // If it is gone already, it was answered by the end of the server.
         return post(message.apply(open)) || !openRequests.remove(open);
     }
 
-    /** An open request; only the first answer reaches its caller. */
+    /** An open request; only the first response reaches its caller. */
     private final class OpenRequest implements Consumer<Answer> {
         private final long requestId;
-        private final Consumer<Answer> answered;
+        private final Consumer<Answer> onResponse;
 
-        private OpenRequest(long requestId, Consumer<Answer> answered) {
+        private OpenRequest(long requestId, Consumer<Answer> onResponse) {
             this.requestId = requestId;
-            this.answered = answered;
+            this.onResponse = onResponse;
         }
 
         @Override
-        public void accept(Answer answer) {
+        public void accept(Answer response) {
             if (openRequests.remove(this)) {
                 String fault = fault();
                 try {
-                    answered.accept(fault == null ? answer : new GatewayMessage.Unknown(requestId, fault));
+                    onResponse.accept(fault == null ? response : new GatewayMessage.Unknown(requestId, fault));
                 } catch (Throwable e) {
-                    CallbackFault.threw(answered, e);
+                    CallbackFault.threw(onResponse, e);
                 }
             }
         }
@@ -321,27 +321,27 @@ public final class RegionServer implements AutoCloseable {
             return false;
         }
         if (end.getCount() == 0) {
-            answerAll(); // The server was closed in between: its agent no longer reads the mailbox.
+            respondToAll(); // The server was closed in between: its agent no longer reads the mailbox.
         }
         return true;
     }
 
     /**
-     * How many request and answer pairs were exchanged with {@code region} to register {@code rolloutId} before it was
-     * run; 0 unless this server registered it (the newest 256 are kept).
+     * How many request and response pairs were exchanged with {@code region} to register {@code rolloutId} before it
+     * was run; 0 unless this server registered it (the newest 256 are kept).
      */
     public int registrationRoundTrips(String rolloutId, String region) {
         return parts.federation().registrationPairs(rolloutId, region);
     }
 
-    /** Why no rollout watcher runs here, one sentence; null if one does. */
+    /** Why no rollout watcher runs here, a message; null if one does. */
     public @Nullable String watcherAbsence() {
         String absence = parts.federation().watcherAbsence();
         return absence.isEmpty() ? null : absence;
     }
 
     /**
-     * Periodic jobs that cannot start a child, each with the reason in a sentence, such as a time zone that this JDK
+     * Periodic jobs that cannot start a child, each with the reason in a message, such as a time zone that this JDK
      * does not know. Empty while this server does not lead.
      */
     public SortedMap<JobKey, String> skippedJobs() {
@@ -372,7 +372,7 @@ public final class RegionServer implements AutoCloseable {
             throw new IllegalStateException("an agent of this server cannot close it: use a thread of your own");
         }
         release();
-        answerAll();
+        respondToAll();
         reportFault(true);
     }
 
@@ -398,10 +398,10 @@ public final class RegionServer implements AutoCloseable {
         }
     }
 
-    private void answerAll() {
+    private void respondToAll() {
         synchronized (openRequests) {
             if (isAnswering) {
-                return; // Called back from an answer: the loop below goes on.
+                return; // Called back from a response: the loop below goes on.
             }
             isAnswering = true;
             closeAnyway(parts.leader()::end);

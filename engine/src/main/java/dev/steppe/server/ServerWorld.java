@@ -111,7 +111,7 @@ public record ServerWorld(
             this(raftLoops, forwardLoops, credentials, audit, forwardBounds, false);
         }
 
-        /** With the usual limits. */
+        /** With the default limits. */
         public Network(
                 TcpLoops raftLoops, TcpLoops forwardLoops, @Nullable TlsCredentials credentials, LinkAudit audit) {
             this(raftLoops, forwardLoops, credentials, audit, TcpConfig.Bounds.USUAL);
@@ -119,16 +119,16 @@ public record ServerWorld(
 
         /** The same with other limits for accepted links, in total and from one address. */
         public Network withLinks(int acceptedMax, int acceptedPerAddressMax) {
-            TcpConfig.Bounds usual = forwardBounds;
+            TcpConfig.Bounds defaults = forwardBounds;
             return new Network(
                     raftLoops,
                     forwardLoops,
                     credentials,
                     audit,
                     new TcpConfig.Bounds(
-                            usual.frameMaxBytes(),
-                            usual.inFlightMaxBytes(),
-                            usual.inFlightMaxCount(),
+                            defaults.frameMaxBytes(),
+                            defaults.inFlightMaxBytes(),
+                            defaults.inFlightMaxCount(),
                             acceptedMax,
                             acceptedPerAddressMax,
                             Math.min(acceptedMax, HANDSHAKES_MAX)),

@@ -22,10 +22,10 @@ final class ChangedJobs {
         keys.sort(null);
         List<JobKey> distinct = new ArrayList<>(keys.size());
         JobKey last = null;
-        for (JobKey one : keys) {
-            if (!one.equals(last)) {
-                distinct.add(one);
-                last = one;
+        for (JobKey key : keys) {
+            if (!key.equals(last)) {
+                distinct.add(key);
+                last = key;
             }
         }
         keys.clear();

@@ -57,7 +57,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     abstract QuotaAccounts quotaAccounts();
 
-    /** Determines which {@linkplain ApplyRule rules} apply follows; 0 = those of the first release. */
+    /** Determines which {@linkplain ApplyRule rules} apply follows; 0 = those of level 0. */
     public final int level() {
         return settings().level();
     }

@@ -87,7 +87,7 @@ public interface VerifyView {
 
     /**
      * Whether apply follows {@code rule} in this state; planners must follow the same rules, or apply rejects their
-     * plans. An embedder's view that was written for the first release follows none.
+     * plans. An embedder's view that was written for release e3bee49 follows none.
      */
     default boolean follows(ApplyRule rule) {
         return false;

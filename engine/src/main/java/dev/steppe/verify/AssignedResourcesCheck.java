@@ -25,7 +25,7 @@ final class AssignedResourcesCheck {
     private AssignedResourcesCheck() {}
 
     /** The first mismatch with the requests of the group, or null. Ignores other allocations. */
-    static @Nullable String ofAsk(Held held, TaskGroup group, Node node, int memoryMaxMb, PlanContext context) {
+    static @Nullable String ofRequest(Held held, TaskGroup group, Node node, int memoryMaxMb, PlanContext context) {
         String reason = ofPorts(held.ports(), group.needs().network().ports(), node);
         if (reason == null) {
             reason = ofCores(held.cores(), group);
@@ -48,9 +48,9 @@ final class AssignedResourcesCheck {
         held.cores().forEach(core -> parts.add(new Held(List.of(), List.of(core), List.of(), 0)));
         for (Held.Device device : held.devices()) {
             for (String instance : device.instances()) {
-                Held.Device one =
+                Held.Device single =
                         new Held.Device(device.task(), device.group(), List.of(instance), device.thousandths());
-                parts.add(new Held(List.of(), List.of(), List.of(one), 0));
+                parts.add(new Held(List.of(), List.of(), List.of(single), 0));
             }
         }
         for (Held part : parts) {
@@ -63,37 +63,38 @@ final class AssignedResourcesCheck {
         return null;
     }
 
-    private static @Nullable String ofPorts(List<Held.Port> ports, List<NetworkAsk.Port> asks, Node node) {
-        if (ports.size() != asks.size()) {
-            return "it has " + ports.size() + " ports, its group asks for " + asks.size();
+    private static @Nullable String ofPorts(List<Held.Port> ports, List<NetworkAsk.Port> requests, Node node) {
+        if (ports.size() != requests.size()) {
+            return "it has " + ports.size() + " ports, its group asks for " + requests.size();
         }
-        for (int i = 0; i < asks.size(); i++) {
-            if (!isAsked(ports.get(i), asks.get(i), node)) {
-                return ports.get(i) + " is not what its group asks for: " + asks.get(i);
+        for (int i = 0; i < requests.size(); i++) {
+            if (!isRequested(ports.get(i), requests.get(i), node)) {
+                return ports.get(i) + " is not what its group asks for: " + requests.get(i);
             }
         }
         return null;
     }
 
-    private static boolean isAsked(Held.Port port, NetworkAsk.Port ask, Node node) {
+    private static boolean isRequested(Held.Port port, NetworkAsk.Port request, Node node) {
         Equipment.Ports range = node.equipment().ports();
-        boolean isNumber = ask.isStatic()
-                ? port.number() == ask.staticPort()
+        boolean isNumber = request.isStatic()
+                ? port.number() == request.staticPort()
                 : port.number() >= range.dynamicMin() && port.number() <= range.dynamicMax();
-        int to = ask.to() == SAME_AS_HOST ? port.number() : ask.to();
+        int to = request.to() == SAME_AS_HOST ? port.number() : request.to();
         return isNumber
-                && port.label().equals(ask.label())
+                && port.label().equals(request.label())
                 && port.to() == to
-                && port.shared() == ask.ignoreCollision()
-                && isAddress(port.address(), ask.hostNetwork(), node);
+                && port.shared() == request.ignoreCollision()
+                && isAddress(port.address(), request.hostNetwork(), node);
     }
 
     private static boolean isAddress(String address, String hostNetwork, Node node) {
         String alias = hostNetwork.isEmpty() ? NodeNetwork.DEFAULT_ALIAS : hostNetwork;
         boolean isTarget = alias.contains("${"); // the alias depends on the node's attributes
         for (NodeNetwork network : node.equipment().networks()) {
-            for (NodeNetwork.Address one : network.addresses()) {
-                if (one.address().equals(address) && (isTarget || one.alias().equals(alias))) {
+            for (NodeNetwork.Address candidate : network.addresses()) {
+                if (candidate.address().equals(address)
+                        && (isTarget || candidate.alias().equals(alias))) {
                     return true;
                 }
             }
@@ -102,11 +103,11 @@ final class AssignedResourcesCheck {
     }
 
     private static @Nullable String ofCores(List<Integer> cores, TaskGroup group) {
-        int asked = 0;
+        int requested = 0;
         for (Task task : group.tasks()) {
-            asked += task.needs().coreCount();
+            requested += task.needs().coreCount();
         }
-        return cores.size() == asked ? null : "it has " + cores.size() + " cores, its group asks for " + asked;
+        return cores.size() == requested ? null : "it has " + cores.size() + " cores, its group asks for " + requested;
     }
 
     private static @Nullable String ofDevices(
@@ -114,10 +115,11 @@ final class AssignedResourcesCheck {
         boolean mayMix = context.view().follows(ApplyRule.EXACT_DEVICES);
         int next = 0;
         for (Task task : group.tasks()) {
-            for (DeviceAsk ask : task.needs().devices()) {
-                int end = endOfModels(devices, next, ask, mayMix);
-                if (!areAsked(devices.subList(next, end), task, DeviceMatch.of(ask, context.conditionParser()), node)) {
-                    return "task " + task.name() + " lacks devices that it requests: " + ask.name();
+            for (DeviceAsk request : task.needs().devices()) {
+                int end = endOfModels(devices, next, request, mayMix);
+                if (!areRequested(
+                        devices.subList(next, end), task, DeviceMatch.of(request, context.conditionParser()), node)) {
+                    return "task " + task.name() + " lacks devices that it requests: " + request.name();
                 }
                 next = end;
             }
@@ -126,46 +128,46 @@ final class AssignedResourcesCheck {
     }
 
     /** The end of the rows that together have as many devices as requested; a single row unless models may be mixed. */
-    private static int endOfModels(List<Held.Device> devices, int from, DeviceAsk ask, boolean mayMix) {
+    private static int endOfModels(List<Held.Device> devices, int from, DeviceAsk request, boolean mayMix) {
         int end = from;
         int count = 0;
-        while (end < devices.size() && (end == from || (mayMix && count < countOf(ask)))) {
+        while (end < devices.size() && (end == from || (mayMix && count < countOf(request)))) {
             count += devices.get(end).instances().size();
             end++;
         }
         return end;
     }
 
-    private static int countOf(DeviceAsk ask) {
-        return ask.thousandths() == 0 ? ask.count() : 1;
+    private static int countOf(DeviceAsk request) {
+        return request.thousandths() == 0 ? request.count() : 1;
     }
 
-    private static boolean areAsked(List<Held.Device> models, Task task, DeviceMatch match, Node node) {
-        DeviceAsk ask = match.ask();
+    private static boolean areRequested(List<Held.Device> models, Task task, DeviceMatch match, Node node) {
+        DeviceAsk request = match.ask();
         int count = 0;
         Set<String> groups = new HashSet<>(); // never iterated
         for (Held.Device device : models) {
             count += device.instances().size();
-            boolean isAsked = device.task().equals(task.name())
-                    && device.thousandths() == ask.thousandths()
+            boolean isRequested = device.task().equals(task.name())
+                    && device.thousandths() == request.thousandths()
                     && (models.size() == 1 || !device.instances().isEmpty())
                     && groups.add(device.group())
                     && areFit(device, match, node);
-            if (!isAsked) {
+            if (!isRequested) {
                 return false;
             }
         }
-        return !models.isEmpty() && count == countOf(ask);
+        return !models.isEmpty() && count == countOf(request);
     }
 
     /** Whether the node's devices of that group match the request, and these instances may be assigned. */
-    private static boolean areFit(Held.Device device, DeviceMatch ask, Node node) {
+    private static boolean areFit(Held.Device device, DeviceMatch request, Node node) {
         for (DeviceGroup group : node.equipment().devices()) {
             if (group.id().equals(device.group())) {
-                return ask.isMetBy(group)
+                return request.isMetBy(group)
                         && group.instances().stream()
-                                .filter(one -> device.instances().contains(one.id()))
-                                .allMatch(ask::allows);
+                                .filter(instance -> device.instances().contains(instance.id()))
+                                .allMatch(request::allows);
             }
         }
         return false;

@@ -227,10 +227,12 @@ final class PlacementCheck {
         if (group.update().isNone()) {
             return true;
         }
-        for (Deployment one : context.view().deploymentsOfJob(context.plan().job())) {
-            Deployment.GroupState then = PlanContext.stateIn(one, place.group());
-            boolean isOfVersion = one.version().jobVersion() == version.version()
-                    && one.version().jobCreateIndex() == version.indexes().createIndex();
+        for (Deployment deployment :
+                context.view().deploymentsOfJob(context.plan().job())) {
+            Deployment.GroupState then = PlanContext.stateIn(deployment, place.group());
+            boolean isOfVersion = deployment.version().jobVersion() == version.version()
+                    && deployment.version().jobCreateIndex()
+                            == version.indexes().createIndex();
             if (isOfVersion && then != null && !then.canaries().isWaiting()) {
                 return true;
             }
@@ -248,7 +250,8 @@ final class PlacementCheck {
         String reason = context.infeasibility(kind.version().spec(), kind.group(), node);
         return reason != null
                 ? reason
-                : AssignedResourcesCheck.ofAsk(place.held(), kind.group(), node.node(), kind.memoryMaxMb(), context);
+                : AssignedResourcesCheck.ofRequest(
+                        place.held(), kind.group(), node.node(), kind.memoryMaxMb(), context);
     }
 
     /** Takes the resources from the free capacity of the node, after freeing those of the evicted allocations. */
@@ -305,17 +308,17 @@ final class PlacementCheck {
                 node.ordinal(), context.view(), id -> context.isStopped(id) || evicted.contains(id)));
         Allocation.Slot slot = slotOf(context, place);
         List<Given> there = new ArrayList<>();
-        for (Allocation one : context.view().liveAllocationsOn(node.ordinal())) {
-            if (!context.isStopped(one.id()) && !evicted.contains(one.id())) {
-                there.add(new Given(one.slot(), one.held()));
+        for (Allocation allocation : context.view().liveAllocationsOn(node.ordinal())) {
+            if (!context.isStopped(allocation.id()) && !evicted.contains(allocation.id())) {
+                there.add(new Given(allocation.slot(), allocation.held()));
             }
         }
         there.addAll(givenOn.getOrDefault(place.nodeId(), List.of()));
-        for (Given one : there) {
-            if (isAlone && one.slot().equals(slot)) {
+        for (Given given : there) {
+            if (isAlone && given.slot().equals(slot)) {
                 return place.nodeId() + " refused: " + slot.name() + " is there already";
             }
-            occupancy.take(one.held());
+            occupancy.take(given.held());
         }
         if (allocationsMax != 0 && there.size() >= allocationsMax) {
             return place.nodeId() + " refused: it has " + there.size() + " allocations, at most " + allocationsMax;

@@ -53,7 +53,7 @@ final class PlacementConstraintsCheck {
 
     /** Why the allocation cannot stay on its node, or null. */
     @Nullable
-    String ofUpdate(Allocation one, NodeRow node, TaskGroup group) {
+    String ofUpdate(Allocation allocation, NodeRow node, TaskGroup group) {
         JobVersion job = context.job();
         if (!PlacementConstraints.matter(job.spec(), group)) {
             return null;
@@ -64,9 +64,9 @@ final class PlacementConstraintsCheck {
             now = job.spec().type().isOnEveryNode() ? afterStops() : new ProposedAllocations(context.view());
             atUpdates = now;
         }
-        now.remove(one);
-        String reason = now.refusal(job, group, one.slot().ordinal(), node);
-        now.restore(one);
+        now.remove(allocation);
+        String reason = now.refusal(job, group, allocation.slot().ordinal(), node);
+        now.restore(allocation);
         return reason;
     }
 
@@ -114,10 +114,10 @@ final class PlacementConstraintsCheck {
     }
 
     private void free(@Nullable AllocationId id, ProposedAllocations now) {
-        Allocation one =
+        Allocation allocation =
                 id == null || !context.isStopped(id) ? null : context.view().allocation(id);
-        if (one != null) {
-            now.remove(one);
+        if (allocation != null) {
+            now.remove(allocation);
         }
     }
 }

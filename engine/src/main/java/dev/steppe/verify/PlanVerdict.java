@@ -141,7 +141,7 @@ public sealed interface PlanVerdict {
     /**
      * The whole plan is refused.
      *
-     * @param reason one sentence with the numbers
+     * @param reason a message with the numbers
      * @param refusals the rows that caused it; empty if the basis of the plan is outdated
      */
     record Refused(String reason, List<RowRefusal> refusals) implements PlanVerdict {
@@ -198,7 +198,7 @@ public sealed interface PlanVerdict {
      * A refused row.
      *
      * @param row its position in its list, from 0
-     * @param reason one sentence with the numbers
+     * @param reason a message with the numbers
      */
     record RowRefusal(RowKind kind, int row, String reason) {}
 }

@@ -25,9 +25,9 @@ final class ProposedAllocations implements ProposedRows {
     private final VerifyView view;
     private final Set<AllocationId> gone = new HashSet<>(); // never iterated
     private final List<Allocation> placed = new ArrayList<>();
-    private final Map<Asked, PlacementConstraints> demands = new LinkedHashMap<>();
+    private final Map<GroupKey, PlacementConstraints> demands = new LinkedHashMap<>();
 
-    private record Asked(long version, String group) {}
+    private record GroupKey(long version, String group) {}
 
     /** All rows of {@code view}. */
     ProposedAllocations(VerifyView view) {
@@ -35,29 +35,29 @@ final class ProposedAllocations implements ProposedRows {
     }
 
     /** Removes an allocation of the view; does nothing if it was removed before. */
-    void remove(Allocation one) {
-        if (!one.isTerminal() && gone.add(one.id())) {
-            demands.values().forEach(each -> each.change(one, -1));
+    void remove(Allocation allocation) {
+        if (!allocation.isTerminal() && gone.add(allocation.id())) {
+            demands.values().forEach(each -> each.change(allocation, -1));
         }
     }
 
     /** Reverts {@link #remove}. */
-    void restore(Allocation one) {
-        if (gone.remove(one.id())) {
-            demands.values().forEach(each -> each.change(one, 1));
+    void restore(Allocation allocation) {
+        if (gone.remove(allocation.id())) {
+            demands.values().forEach(each -> each.change(allocation, 1));
         }
     }
 
     /** Adds an allocation. */
-    void place(Allocation one) {
-        placed.add(one);
-        demands.values().forEach(each -> each.change(one, 1));
+    void place(Allocation allocation) {
+        placed.add(allocation);
+        demands.values().forEach(each -> each.change(allocation, 1));
     }
 
     /** Why the node is infeasible for the allocation with this number, or null. */
     @Nullable
     String refusal(JobVersion version, TaskGroup group, int ordinal, NodeRow node) {
-        Asked key = new Asked(version.version(), group.name());
+        GroupKey key = new GroupKey(version.version(), group.name());
         PlacementConstraints known = demands.get(key);
         if (known == null) {
             known = new PlacementConstraints(version.spec(), group);
@@ -82,10 +82,10 @@ final class ProposedAllocations implements ProposedRows {
     @Override
     public List<Allocation> liveOn(int nodeOrdinal) {
         List<Allocation> live = rest(view.liveAllocationsOn(nodeOrdinal));
-        for (Allocation one : placed) {
-            NodeRow node = view.node(one.nodeId());
+        for (Allocation allocation : placed) {
+            NodeRow node = view.node(allocation.nodeId());
             if (node != null && node.ordinal() == nodeOrdinal) {
-                live.add(one);
+                live.add(allocation);
             }
         }
         return live;
@@ -94,9 +94,9 @@ final class ProposedAllocations implements ProposedRows {
     @Override
     public List<Allocation> liveOf(JobKey job) {
         List<Allocation> live = rest(view.allocationsOfJob(job));
-        for (Allocation one : placed) {
-            if (one.slot().job().equals(job)) {
-                live.add(one);
+        for (Allocation allocation : placed) {
+            if (allocation.slot().job().equals(job)) {
+                live.add(allocation);
             }
         }
         return live;
@@ -104,9 +104,9 @@ final class ProposedAllocations implements ProposedRows {
 
     private List<Allocation> rest(List<Allocation> rows) {
         List<Allocation> live = new ArrayList<>();
-        for (Allocation one : rows) {
-            if (!one.isTerminal() && !gone.contains(one.id())) {
-                live.add(one);
+        for (Allocation allocation : rows) {
+            if (!allocation.isTerminal() && !gone.contains(allocation.id())) {
+                live.add(allocation);
             }
         }
         return live;

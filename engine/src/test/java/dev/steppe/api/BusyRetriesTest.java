@@ -48,13 +48,13 @@ final class BusyRetriesTest {
 
     @Test
     void failsWithWhatALaterAttemptThrows() {
-        CompletableFuture<EngineAnswer> answer = Engine.retrying(() -> {
+        CompletableFuture<EngineAnswer> response = Engine.retrying(() -> {
             if (sentCount.get() == 1) {
                 throw new IllegalStateException("mine");
             }
             return busyUntil(9);
         });
-        CompletionException thrown = assertThrows(CompletionException.class, answer::join);
+        CompletionException thrown = assertThrows(CompletionException.class, response::join);
         assertEquals("mine", thrown.getCause().getMessage());
     }
 }

@@ -21,7 +21,7 @@ final class CasePlanner {
     private @Nullable EvaluationRun run;
     private @Nullable Step step;
     private @Nullable StateView view;
-    private @Nullable PlanAnswer answer;
+    private @Nullable PlanAnswer response;
 
     CasePlanner(Planner planner, LoadRegion region) {
         this.planner = planner;
@@ -37,7 +37,7 @@ final class CasePlanner {
         lease = taken;
         run = new EvaluationRun(planner, taken.evaluation(), taken.waitIndex());
         step = new Step.Await(taken.waitIndex());
-        answer = null;
+        response = null;
         return taken.evaluation().job().id();
     }
 
@@ -66,7 +66,7 @@ final class CasePlanner {
         return step instanceof Step.Conclude;
     }
 
-    /** Submits the plan; {@link #takeAnswer} returns the answer. */
+    /** Submits the plan; {@link #takeResponse} returns the response. */
     void submit() {
         if (!(step instanceof Step.Submit submit) || lease == null) {
             throw new IllegalStateException("there is no plan");
@@ -75,7 +75,7 @@ final class CasePlanner {
         Lease mine = lease;
         region.listen();
         region.offer(submit.plan(), said -> {
-            answer = said;
+            response = said;
             step = run == null ? null : LoadRegion.step(run, said);
             if (step == null) {
                 region.broker().nack(mine.evaluation().id(), mine.token(), region.nowMs());
@@ -84,18 +84,20 @@ final class CasePlanner {
         region.flush();
     }
 
-    /** The answer to its plan since the last call; empty if there is none. */
-    String takeAnswer() {
-        PlanAnswer said = answer;
-        answer = null;
-        if (said instanceof PlanAnswer.Committed one) {
-            return "whole " + one.placedCount();
+    /** The response to its plan since the last call; empty if there is none. */
+    String takeResponse() {
+        PlanAnswer said = response;
+        response = null;
+        if (said instanceof PlanAnswer.Committed committed) {
+            return "whole " + committed.placedCount();
         }
-        if (said instanceof PlanAnswer.Partial one) {
-            return "part " + one.placedCount() + " of " + (one.placedCount() + one.refusedCount()) + ": "
-                    + one.reason();
+        if (said instanceof PlanAnswer.Partial partial) {
+            return "part " + partial.placedCount() + " of " + (partial.placedCount() + partial.refusedCount()) + ": "
+                    + partial.reason();
         }
-        return said instanceof PlanAnswer.Refused one ? "refused: " + one.reason() : said == null ? "" : "unknown";
+        return said instanceof PlanAnswer.Refused refused
+                ? "refused: " + refused.reason()
+                : said == null ? "" : "unknown";
     }
 
     /** Writes its conclusion to the log, unless the lease has expired. */

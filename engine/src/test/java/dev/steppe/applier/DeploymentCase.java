@@ -63,21 +63,21 @@ final class DeploymentCase {
                 pass(untilMs);
                 line.check("");
             } else {
-                String answer = say(line);
+                String response = say(line);
                 changeLeader(false);
                 rest();
-                check(line, answer.isEmpty() ? look(line) : answer);
+                check(line, response.isEmpty() ? look(line) : response);
             }
             changeLeader(true);
             rest();
         }
     }
 
-    private static void check(CaseLine line, String answer) {
+    private static void check(CaseLine line, String response) {
         if (line.isExpectation()) {
-            line.check(answer);
+            line.check(response);
         } else {
-            assertEquals("", answer, line.text());
+            assertEquals("", response, line.text());
         }
     }
 
@@ -112,14 +112,14 @@ final class DeploymentCase {
         }
     }
 
-    /** Carries the line out; returns an answer if the line asks for one that is given at once. */
+    /** Carries the line out; returns a response if the line asks for one that is given at once. */
     private String say(CaseLine line) {
         JobKey key = JobKey.of(line.word(1).isEmpty() ? "none" : line.word(1));
         switch (line.word(0)) {
             case "nodes" -> region.write(new Command.RegisterNodes(CaseRows.nodes(line)));
             case "job" -> {
-                String answer = answer(new Command.SubmitJob(DeploymentCaseJob.of(line), Command.ANY_INDEX, 0));
-                return answer.equals("done") ? "" : answer;
+                String response = answer(new Command.SubmitJob(DeploymentCaseJob.of(line), Command.ANY_INDEX, 0));
+                return response.equals("done") ? "" : response;
             }
             case "stop" -> region.write(new Command.StopJob(key));
             case "leader" -> changeLeader();
@@ -166,11 +166,11 @@ final class DeploymentCase {
         int left = line.number("count", Integer.MAX_VALUE);
         JobVersion job = region.view().job(key);
         for (Allocation row : region.view().allocationsOfJob(key)) {
-            boolean isAsked = !row.isTerminal()
+            boolean isRequested = !row.isTerminal()
                     && row.origin().jobVersion() == job.version()
                     && row.status().health() != health
                     && (group.isEmpty() || row.slot().group().equals(group));
-            if (isAsked && left-- > 0) {
+            if (isRequested && left-- > 0) {
                 region.write(new Command.ReportAllocations(
                         row.nodeId(), List.of(new Command.ReportAllocations.Report(row.id(), client, health))));
                 region.applyUpToPlans();

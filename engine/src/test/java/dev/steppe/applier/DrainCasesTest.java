@@ -47,7 +47,7 @@ final class DrainCasesTest {
         }
 
         private String say(CaseLine line) {
-            String answer = switch (line.word(0)) {
+            String response = switch (line.word(0)) {
                 case "marked" ->
                     Long.toString(liveOf(line).stream()
                             .filter(row -> row.history().transition().migrate())
@@ -60,7 +60,7 @@ final class DrainCasesTest {
                 act(line);
                 rest();
             }
-            return answer;
+            return response;
         }
 
         private void act(CaseLine line) {

@@ -117,7 +117,7 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
         applyUpToPlans();
     }
 
-    /** Writes a command ahead of the plans in flight, and returns the answer of the state machine. */
+    /** Writes a command ahead of the plans in flight, and returns the response of the state machine. */
     CommandOutcome answer(Command command) {
         log.addFirst(new Entry(term, command));
         applyNext();
@@ -154,8 +154,8 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
         return log.isEmpty();
     }
 
-    void offer(Plan plan, Consumer<PlanAnswer> answered) {
-        waiting.put(++lastTicket, answered);
+    void offer(Plan plan, Consumer<PlanAnswer> onResponse) {
+        waiting.put(++lastTicket, onResponse);
         applier.offer(lastTicket, plan);
     }
 
@@ -172,20 +172,20 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     void listen() {
         look();
         while (!outcomes.isEmpty()) {
-            Judged one = outcomes.poll();
-            applier.judged(one.entry(), one.outcome());
+            Judged judged = outcomes.poll();
+            applier.judged(judged.entry(), judged.outcome());
         }
     }
 
     void conclude(Evaluation evaluation, EvaluationRun.Step.Conclude end) {
-        Conclusion one =
+        Conclusion conclusion =
                 new Conclusion(evaluation.id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
         // These planners ignore the claims of the queue, and so collide more often than those of a server.
         Claims failedUnder = published.isPlacedBetween(evaluation.job(), evaluation.modifyIndex(), Long.MAX_VALUE)
                 ? null
                 : new Claims(end.snapshotIndex(), nowMs, new NodeClaim[0], false);
-        if (broker.answer(one, tokens.getOrDefault(evaluation.id(), 0L), failedUnder, nowMs)) {
-            write(new Command.ConcludeEvaluations(term, List.of(one)));
+        if (broker.response(conclusion, tokens.getOrDefault(evaluation.id(), 0L), failedUnder, nowMs)) {
+            write(new Command.ConcludeEvaluations(term, List.of(conclusion)));
         }
         broker.dispatch(nowMs);
     }
@@ -231,8 +231,8 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     static void checkCapacity(StateView view, int ordinal) {
         NodeRow node = view.nodeAt(ordinal);
         Resources used = Resources.NONE;
-        for (Allocation one : view.liveAllocationsOn(ordinal)) {
-            used = used.plus(one.resources());
+        for (Allocation allocation : view.liveAllocationsOn(ordinal)) {
+            used = used.plus(allocation.resources());
         }
         Resources capacity = node.node().capacity();
         boolean fits = used.cpuMhz() <= capacity.cpuMhz()
@@ -245,12 +245,12 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     /** No port, core or device has two owners. */
     private static void checkHeld(StateView view, NodeRow node) {
         Occupancy occupancy = null;
-        for (Allocation one : view.liveAllocationsOn(node.ordinal())) {
-            if (!one.held().isNone()) {
+        for (Allocation allocation : view.liveAllocationsOn(node.ordinal())) {
+            if (!allocation.held().isNone()) {
                 occupancy = occupancy == null ? new Occupancy(node.node()) : occupancy;
-                String conflict = occupancy.conflict(one.held());
+                String conflict = occupancy.conflict(allocation.held());
                 assertTrue(conflict == null, () -> "two have " + conflict + " at " + view.index() + ": " + node);
-                occupancy.take(one.held());
+                occupancy.take(allocation.held());
             }
         }
     }
@@ -267,35 +267,35 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     }
 
     @Override
-    public void answer(long ticket, PlanAnswer answer) {
-        Consumer<PlanAnswer> answered = waiting.remove(ticket);
-        assertTrue(answered != null, "answered twice");
-        answered.accept(answer);
+    public void answer(long ticket, PlanAnswer response) {
+        Consumer<PlanAnswer> onResponse = waiting.remove(ticket);
+        assertTrue(onResponse != null, "answered twice");
+        onResponse.accept(response);
     }
 
     @Override
     public void conclude(Evaluation evaluation, Evaluation.Status status) {
-        Conclusion one = new Conclusion(evaluation.id(), status, evaluation.snapshotIndex(), List.of());
-        write(new Command.ConcludeEvaluations(term, List.of(one)));
+        Conclusion conclusion = new Conclusion(evaluation.id(), status, evaluation.snapshotIndex(), List.of());
+        write(new Command.ConcludeEvaluations(term, List.of(conclusion)));
     }
 
     @Override
     public void followUp(JobKey job, Evaluation.Trigger trigger, long waitUntilMs) {
-        List<Command.CreateEvaluations.Asked> asked = new ArrayList<>();
-        asked.add(new Command.CreateEvaluations.Asked(job, trigger, waitUntilMs, 0));
-        write(new Command.CreateEvaluations(asked));
+        List<Command.CreateEvaluations.Asked> requested = new ArrayList<>();
+        requested.add(new Command.CreateEvaluations.Asked(job, trigger, waitUntilMs, 0));
+        write(new Command.CreateEvaluations(requested));
     }
 
     /** The next step of the run that submitted the plan; null if the outcome is unknown. */
-    static EvaluationRun.@Nullable Step step(EvaluationRun run, PlanAnswer answer) {
-        if (answer instanceof PlanAnswer.Committed one) {
-            return run.answered(EvaluationRun.PlanOutcome.FULL, one.index());
+    static EvaluationRun.@Nullable Step step(EvaluationRun run, PlanAnswer response) {
+        if (response instanceof PlanAnswer.Committed committed) {
+            return run.answered(EvaluationRun.PlanOutcome.FULL, committed.index());
         }
-        if (answer instanceof PlanAnswer.Partial one) {
-            return run.answered(EvaluationRun.PlanOutcome.PARTIAL, one.index());
+        if (response instanceof PlanAnswer.Partial partial) {
+            return run.answered(EvaluationRun.PlanOutcome.PARTIAL, partial.index());
         }
-        return answer instanceof PlanAnswer.Refused one
-                ? run.answered(EvaluationRun.PlanOutcome.REFUSED, one.refreshIndex())
+        return response instanceof PlanAnswer.Refused refused
+                ? run.answered(EvaluationRun.PlanOutcome.REFUSED, refused.refreshIndex())
                 : null;
     }
 }

@@ -94,10 +94,10 @@ final class LongRunTest {
         }
 
         void step() {
-            RandomPlanner one = planners.get(random.nextInt(planners.size()));
+            RandomPlanner planner = planners.get(random.nextInt(planners.size()));
             switch (random.nextInt(6)) {
-                case 0 -> one.look(region);
-                case 1, 2 -> one.step(region);
+                case 0 -> planner.look(region);
+                case 1, 2 -> planner.step(region);
                 case 3 -> region.listen();
                 case 4 -> region.flush();
                 default -> applyNext();
@@ -167,14 +167,16 @@ final class LongRunTest {
             }
             StateView view = region.view();
             List<Report> reports = new ArrayList<>();
-            for (Allocation one : view.liveAllocationsOn(view.node(nodeId).ordinal())) {
-                JobVersion version =
-                        view.jobVersion(one.slot().job(), one.origin().jobVersion());
+            for (Allocation allocation :
+                    view.liveAllocationsOn(view.node(nodeId).ordinal())) {
+                JobVersion version = view.jobVersion(
+                        allocation.slot().job(), allocation.origin().jobVersion());
                 boolean isBad = version != null && version.spec().priority() % 2 == 1;
-                boolean isCrashing = isBad && one.slot().ordinal() % 3 == 2;
+                boolean isCrashing = isBad && allocation.slot().ordinal() % 3 == 2;
                 Health health = isBad ? Health.UNHEALTHY : Health.HEALTHY;
-                if (one.status().health() != health) {
-                    reports.add(new Report(one.id(), isCrashing ? ClientStatus.FAILED : ClientStatus.RUNNING, health));
+                if (allocation.status().health() != health) {
+                    reports.add(new Report(
+                            allocation.id(), isCrashing ? ClientStatus.FAILED : ClientStatus.RUNNING, health));
                 }
             }
             if (!reports.isEmpty()) {
@@ -183,9 +185,9 @@ final class LongRunTest {
         }
 
         private void fail(JobKey key) {
-            for (Deployment one : region.view().deploymentsOfJob(key)) {
-                if (!one.status().isTerminal()) {
-                    region.write(new Command.FailDeployment(one.id(), StatusReason.OPERATOR, ""));
+            for (Deployment deployment : region.view().deploymentsOfJob(key)) {
+                if (!deployment.status().isTerminal()) {
+                    region.write(new Command.FailDeployment(deployment.id(), StatusReason.OPERATOR, ""));
                 }
             }
         }
@@ -230,7 +232,7 @@ final class LongRunTest {
         for (long id : after.journal().deployments()) {
             Deployment row = after.deployment(id);
             long activeCount = after.deploymentsOfJob(row.job()).stream()
-                    .filter(one -> one.status().isActive())
+                    .filter(deployment -> deployment.status().isActive())
                     .count();
             assertTrue(activeCount <= 1, () -> activeCount + " active deployments of " + row.job());
             for (Deployment.GroupState group : row.groups()) {
@@ -264,11 +266,11 @@ final class LongRunTest {
             int limit = job.spec().group(name).orElseThrow().update().maxParallel();
             Deployment active = before.activeDeployment(job);
             long waiting = before.allocationsOfJob(key).stream()
-                    .filter(one -> active != null
-                            && one.slot().group().equals(name)
-                            && one.status().desired() == DesiredStatus.RUN
-                            && one.origin().deploymentId() == active.id()
-                            && one.status().health() != Health.HEALTHY)
+                    .filter(allocation -> active != null
+                            && allocation.slot().group().equals(name)
+                            && allocation.status().desired() == DesiredStatus.RUN
+                            && allocation.origin().deploymentId() == active.id()
+                            && allocation.status().health() != Health.HEALTHY)
                     .count();
             assertTrue(
                     limit == 0 || count + waiting <= limit,
@@ -282,19 +284,19 @@ final class LongRunTest {
             return;
         }
         List<Evaluation> open = view.evaluationsOfJob(key).stream()
-                .filter(one -> !one.status().isTerminal())
+                .filter(evaluation -> !evaluation.status().isTerminal())
                 .toList();
-        for (Evaluation one : open) {
-            assertEquals(Evaluation.Status.BLOCKED, one.status(), "asked and never answered");
+        for (Evaluation evaluation : open) {
+            assertEquals(Evaluation.Status.BLOCKED, evaluation.status(), "asked and never answered");
         }
         assertTrue(open.size() <= 1, () -> "blocked: " + open);
         Deployment latest = latestOf(view, job);
         List<Allocation> holders = view.allocationsOfJob(key).stream()
-                .filter(one -> one.status().desired() == DesiredStatus.RUN)
+                .filter(allocation -> allocation.status().desired() == DesiredStatus.RUN)
                 // A failed allocation keeps its index, unless the group has become smaller.
-                .filter(one -> !one.isTerminal()
+                .filter(allocation -> !allocation.isTerminal()
                         || (!job.stopped()
-                                && job.spec().group(one.slot().group()).isPresent()))
+                                && job.spec().group(allocation.slot().group()).isPresent()))
                 .toList();
         int wanted = job.stopped() ? 0 : job.spec().totalCount();
         assertTrue(holders.size() <= wanted, () -> holders.size() + " of " + wanted + " of " + key);
@@ -303,9 +305,11 @@ final class LongRunTest {
         }
         if (open.isEmpty()) {
             assertEquals(wanted, holders.size(), () -> "nobody asks about " + key);
-            for (Allocation one : holders) {
+            for (Allocation allocation : holders) {
                 // An in-place update leaves ended allocations alone.
-                assertTrue(one.isTerminal() || one.origin().jobVersion() == job.version(), () -> "left behind: " + one);
+                assertTrue(
+                        allocation.isTerminal() || allocation.origin().jobVersion() == job.version(),
+                        () -> "left behind: " + allocation);
             }
             assertTrue(
                     latest == null || latest.status() == DeploymentStatus.SUCCESSFUL, () -> "never ended: " + latest);
@@ -326,8 +330,8 @@ final class LongRunTest {
 
     private static Deployment latestOf(StateView view, JobVersion job) {
         Deployment latest = null;
-        for (Deployment one : view.deploymentsOfJob(job.key())) {
-            latest = one.version().jobVersion() == job.version() ? one : latest;
+        for (Deployment deployment : view.deploymentsOfJob(job.key())) {
+            latest = deployment.version().jobVersion() == job.version() ? deployment : latest;
         }
         return latest;
     }
@@ -338,9 +342,9 @@ final class LongRunTest {
         CommandCodec codec = new CommandCodec();
         ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         EntryPosition at = new EntryPosition();
-        for (LoadRegion.Applied one : region.history()) {
-            int lengthBytes = codec.encode(one.command(), bytes, 0);
-            second.apply(at.at(one.index(), one.term(), one.logTimeMs()), bytes, 0, lengthBytes);
+        for (LoadRegion.Applied applied : region.history()) {
+            int lengthBytes = codec.encode(applied.command(), bytes, 0);
+            second.apply(at.at(applied.index(), applied.term(), applied.logTimeMs()), bytes, 0, lengthBytes);
         }
         StateView end = region.view();
         second.applied(end.index(), end.logTimeMs());

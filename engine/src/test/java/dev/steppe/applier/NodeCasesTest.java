@@ -38,7 +38,7 @@ final class NodeCasesTest {
         }
 
         private String say(CaseLine line) {
-            String answer = "";
+            String response = "";
             switch (line.word(0)) {
                 case "nodes" -> region.write(new Command.RegisterNodes(CaseRows.nodes(line)));
                 case "job" ->
@@ -49,10 +49,10 @@ final class NodeCasesTest {
                     monitor.start(region.view(), region.nowMs());
                 }
                 case "at" -> region.pass(Long.parseLong(line.word(1)) * 1_000 - region.nowMs());
-                case "beats" -> answer = beats(CaseRows.nodeIds(line.word(1)));
+                case "beats" -> response = beats(CaseRows.nodeIds(line.word(1)));
                 case "reports" -> report("n" + line.word(1));
-                case "runs" -> answer = runs(JobKey.of(line.word(1)));
-                case "status" -> answer = status(CaseRows.nodeIds(line.word(1)));
+                case "runs" -> response = runs(JobKey.of(line.word(1)));
+                case "status" -> response = status(CaseRows.nodeIds(line.word(1)));
                 default -> throw new IllegalArgumentException(line.text());
             }
             do {
@@ -60,7 +60,7 @@ final class NodeCasesTest {
                 monitor.published(region.view(), region.nowMs());
                 monitor.onTime(region.nowMs(), region::write);
             } while (!region.isLogEmpty());
-            return answer;
+            return response;
         }
 
         /** Returns the shortest and the longest time until the next heartbeat that clients are told, in seconds. */

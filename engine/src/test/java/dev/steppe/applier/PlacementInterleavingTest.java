@@ -106,11 +106,11 @@ final class PlacementInterleavingTest {
 
     private static void heal(LoadRegion region) {
         for (int i = 0; i < 6; i++) {
-            for (Allocation one : region.view().allocationsOfJob(JobKey.of("job" + i))) {
+            for (Allocation allocation : region.view().allocationsOfJob(JobKey.of("job" + i))) {
                 region.write(new Command.ReportAllocations(
-                        one.nodeId(),
+                        allocation.nodeId(),
                         List.of(new Command.ReportAllocations.Report(
-                                one.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
+                                allocation.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
             }
         }
     }
@@ -149,15 +149,16 @@ final class PlacementInterleavingTest {
             return;
         }
         List<Evaluation> open = new ArrayList<>();
-        for (Evaluation one : view.evaluationsOfJob(key)) {
-            if (!one.status().isTerminal()) {
-                assertEquals(Evaluation.Status.BLOCKED, one.status());
-                open.add(one);
+        for (Evaluation evaluation : view.evaluationsOfJob(key)) {
+            if (!evaluation.status().isTerminal()) {
+                assertEquals(Evaluation.Status.BLOCKED, evaluation.status());
+                open.add(evaluation);
             }
         }
         assertTrue(open.size() <= 1, "two blocked evaluations of one job");
         long live = view.allocationsOfJob(key).stream()
-                .filter(one -> !one.isTerminal() && view.node(one.nodeId()).isReady())
+                .filter(allocation -> !allocation.isTerminal()
+                        && view.node(allocation.nodeId()).isReady())
                 .count();
         int wanted = job.stopped() ? 0 : job.spec().totalCount();
         assertTrue(live <= wanted, "more run than are wanted");
@@ -198,7 +199,7 @@ final class PlacementInterleavingTest {
                 step = null;
                 Lease mine = lease;
                 region.look();
-                region.offer(submit.plan(), answer -> answered(region, mine, answer));
+                region.offer(submit.plan(), response -> answered(region, mine, response));
             }
         }
 
@@ -211,13 +212,13 @@ final class PlacementInterleavingTest {
             }
         }
 
-        private void answered(LoadRegion region, Lease asked, PlanAnswer answer) {
-            if (lease == null || lease.token() != asked.token()) {
+        private void answered(LoadRegion region, Lease requested, PlanAnswer response) {
+            if (lease == null || lease.token() != requested.token()) {
                 return;
             }
-            step = LoadRegion.step(run, answer);
+            step = LoadRegion.step(run, response);
             if (step == null) {
-                region.broker().nack(asked.evaluation().id(), asked.token(), region.nowMs());
+                region.broker().nack(requested.evaluation().id(), requested.token(), region.nowMs());
                 drop();
             }
         }

@@ -57,7 +57,7 @@ final class PlacementLoadTest {
         return region;
     }
 
-    private record Offered(Plan plan, Consumer<PlanAnswer> answered) {}
+    private record Offered(Plan plan, Consumer<PlanAnswer> onResponse) {}
 
     private record Concluded(Evaluation evaluation, Step.Conclude end) {}
 
@@ -76,7 +76,7 @@ final class PlacementLoadTest {
             this.region = region;
         }
 
-        /** The leader's thread: runs until no evaluation is open, and every planner has its answer. */
+        /** The leader's thread: runs until no evaluation is open, and every planner has its response. */
         void lead() {
             while (leasedCount > 0 || region.broker().trackedCount() > 0 || !region.isLogEmpty()) {
                 assertNull(failure.get());
@@ -86,15 +86,15 @@ final class PlacementLoadTest {
                     leases.add(new Job(lease, false));
                 }
                 List<Offered> taken = new ArrayList<>();
-                for (Offered one = offers.poll(); one != null; one = offers.poll()) {
-                    taken.add(one);
+                for (Offered offered = offers.poll(); offered != null; offered = offers.poll()) {
+                    taken.add(offered);
                 }
                 region.listen();
-                taken.forEach(one -> region.offer(one.plan(), one.answered()));
+                taken.forEach(offered -> region.offer(offered.plan(), offered.onResponse()));
                 region.flush();
-                for (Concluded one = conclusions.poll(); one != null; one = conclusions.poll()) {
+                for (Concluded concluded = conclusions.poll(); concluded != null; concluded = conclusions.poll()) {
                     leasedCount--;
-                    region.conclude(one.evaluation(), one.end());
+                    region.conclude(concluded.evaluation(), concluded.end());
                 }
                 if (!region.applyNext() && taken.isEmpty()) {
                     Thread.onSpinWait();
@@ -121,21 +121,21 @@ final class PlacementLoadTest {
         void work(Planner planner) {
             try {
                 for (Job job = leases.take(); !job.isEnd(); job = leases.take()) {
-                    answer(planner, job.lease());
+                    respond(planner, job.lease());
                 }
             } catch (InterruptedException | RuntimeException | AssertionError e) {
                 failure.set(e);
             }
         }
 
-        private void answer(Planner planner, Lease lease) throws InterruptedException {
+        private void respond(Planner planner, Lease lease) throws InterruptedException {
             EvaluationRun run = new EvaluationRun(planner, lease.evaluation(), lease.waitIndex());
-            LinkedBlockingQueue<PlanAnswer> answers = new LinkedBlockingQueue<>();
+            LinkedBlockingQueue<PlanAnswer> responses = new LinkedBlockingQueue<>();
             Step step = run.plan(region.view());
             while (!(step instanceof Step.Conclude)) {
                 if (step instanceof Step.Submit submit) {
-                    offers.add(new Offered(submit.plan(), answers::add));
-                    step = LoadRegion.step(run, answers.take());
+                    offers.add(new Offered(submit.plan(), responses::add));
+                    step = LoadRegion.step(run, responses.take());
                 } else {
                     Thread.onSpinWait();
                     step = run.plan(region.view());

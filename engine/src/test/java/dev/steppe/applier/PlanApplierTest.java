@@ -47,10 +47,11 @@ final class PlanApplierTest {
         applier.offer(2, plans.get(1));
         applier.flush();
         assertEquals(
-                List.of(2), sink.entries.stream().map(one -> one.plans().size()).toList());
+                List.of(2),
+                sink.entries.stream().map(entry -> entry.plans().size()).toList());
         commitNext(applier);
-        assertEquals(new PlanAnswer.Committed(world.view().index(), 2), sink.answers.get(1L));
-        assertEquals(new PlanAnswer.Committed(world.view().index(), 3), sink.answers.get(2L));
+        assertEquals(new PlanAnswer.Committed(world.view().index(), 2), sink.responses.get(1L));
+        assertEquals(new PlanAnswer.Committed(world.view().index(), 3), sink.responses.get(2L));
     }
 
     /** Case A12. */
@@ -63,11 +64,11 @@ final class PlanApplierTest {
         applier.observe(world.view());
         applier.offer(1, first);
         applier.offer(2, second);
-        assertTrue(sink.answers.isEmpty(), "what stands in its way is in no view yet");
+        assertTrue(sink.responses.isEmpty(), "what stands in its way is in no view yet");
         applier.flush();
         commitNext(applier);
-        assertEquals(new PlanAnswer.Committed(world.view().index(), 1), sink.answers.get(1L));
-        PlanAnswer.Refused refused = assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(2L));
+        assertEquals(new PlanAnswer.Committed(world.view().index(), 1), sink.responses.get(1L));
+        PlanAnswer.Refused refused = assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(2L));
         assertEquals(world.view().index(), refused.refreshIndex());
         assertTrue(refused.reason().contains("n1 refused: cpu 500+500 > 500"), refused.reason());
         assertEquals(1, applier.counters().refusedPlanCount());
@@ -91,7 +92,7 @@ final class PlanApplierTest {
         commitNext(applier);
         assertEquals(
                 new PlanAnswer.Refused(world.view().index(), "quota q: cpu exhausted (1000 needed > 500 limit)"),
-                sink.answers.get(2L));
+                sink.responses.get(2L));
     }
 
     @Test
@@ -109,11 +110,12 @@ final class PlanApplierTest {
         applier.offer(2, second);
         assertEquals(
                 world.view().index(),
-                assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(2L)).refreshIndex(),
+                assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(2L))
+                        .refreshIndex(),
                 "applied, but the base view does not have it");
         applier.observe(world.view());
         applier.offer(3, third);
-        assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(3L));
+        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(3L));
     }
 
     @Test
@@ -140,8 +142,8 @@ final class PlanApplierTest {
                         index,
                         "a plan of job default/odd cannot be verified: "
                                 + "java.lang.ArithmeticException: integer overflow"),
-                sink.answers.get(1L));
-        assertInstanceOf(PlanAnswer.Committed.class, sink.answers.get(2L));
+                sink.responses.get(1L));
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(2L));
     }
 
     @Test
@@ -154,10 +156,10 @@ final class PlanApplierTest {
         applier.offer(2, plan);
         applier.flush();
         commitNext(applier);
-        assertInstanceOf(PlanAnswer.Committed.class, sink.answers.get(1L));
-        assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(2L));
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(1L));
+        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(2L));
         applier.offer(3, plan);
-        assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(3L), "the placement index moved");
+        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(3L), "the placement index moved");
     }
 
     /** Case A04. */
@@ -172,7 +174,7 @@ final class PlanApplierTest {
         applier.flush();
         assertEquals(1, sink.entries.peek().plans().get(0).plan().places().size());
         commitAbove(applier, 10);
-        PlanAnswer.Partial partial = assertInstanceOf(PlanAnswer.Partial.class, sink.answers.get(1L));
+        PlanAnswer.Partial partial = assertInstanceOf(PlanAnswer.Partial.class, sink.responses.get(1L));
         assertEquals(1, partial.placedCount());
         assertEquals(1, partial.refusedCount());
         assertEquals(world.view().index(), partial.index());
@@ -198,7 +200,7 @@ final class PlanApplierTest {
         applier.flush();
         assertEquals(2, sink.entries.getFirst().plans().size());
         applier.offer(4, plans.get(4));
-        PlanAnswer.Refused refused = assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(4L));
+        PlanAnswer.Refused refused = assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(4L));
         assertTrue(refused.reason().endsWith("may have at most " + twoPlansBytes), refused.reason());
     }
 
@@ -208,8 +210,9 @@ final class PlanApplierTest {
         world.nodes(EngineWorld.node("n1", 500));
         world.commit(plan("a", 1));
         world.apply(new Command.StopJob(job("a", 1).key()));
-        Plan stop =
-                planner().attempt(world.ask(job("a", 1).key()), world.view()).plan();
+        Plan stop = planner()
+                .attempt(world.requestEvaluation(job("a", 1).key()), world.view())
+                .plan();
         assertNotNull(stop);
         world.nodes(EngineWorld.node("n2", 500));
         Plan place = onNode(plan("b", 1), "n1", 1);
@@ -218,8 +221,8 @@ final class PlanApplierTest {
         applier.offer(2, place);
         applier.flush();
         commitAbove(applier, 10);
-        assertInstanceOf(PlanAnswer.Committed.class, sink.answers.get(1L));
-        assertInstanceOf(PlanAnswer.Committed.class, sink.answers.get(2L));
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(1L));
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(2L));
     }
 
     @Test
@@ -259,8 +262,8 @@ final class PlanApplierTest {
         applier.judged(entry, outcome);
         commitNext(applier);
         applier.offer(3, plans.get(2));
-        assertInstanceOf(PlanAnswer.Committed.class, sink.answers.get(2L));
-        assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(3L), "taken away once, not twice");
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(2L));
+        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(3L), "taken away once, not twice");
     }
 
     @Test
@@ -274,11 +277,11 @@ final class PlanApplierTest {
         applier.offer(3, plans.get(2));
         Command.CommitPlans first = sink.entries.remove();
         applier.dropped(sink.entries.remove());
-        assertEquals(new PlanAnswer.Unknown(), sink.answers.get(2L));
-        assertFalse(sink.answers.containsKey(3L), "the first stands in its way as well");
+        assertEquals(new PlanAnswer.Unknown(), sink.responses.get(2L));
+        assertFalse(sink.responses.containsKey(3L), "the first stands in its way as well");
         applier.judged(first, world.apply(first));
-        assertInstanceOf(PlanAnswer.Committed.class, sink.answers.get(1L));
-        assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(3L));
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(1L));
+        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(3L));
         assertThrows(InvariantBroken.class, () -> applier.dropped(first));
     }
 
@@ -293,8 +296,8 @@ final class PlanApplierTest {
         assertFalse(applier.hasCapacity(), "one entry is under way, one is full");
         Command.CommitPlans entry = sink.entries.remove();
         applier.changeTerm(2);
-        assertEquals(new PlanAnswer.Unknown(), sink.answers.get(1L));
-        assertEquals(new PlanAnswer.Unknown(), sink.answers.get(2L));
+        assertEquals(new PlanAnswer.Unknown(), sink.responses.get(1L));
+        assertEquals(new PlanAnswer.Unknown(), sink.responses.get(2L));
         applier.judged(entry, world.apply(entry));
         applier.dropped(entry);
         applier.offer(3, plans.get(2));
@@ -314,12 +317,12 @@ final class PlanApplierTest {
         applier.offer(2, plans.get(1));
         Command.CommitPlans entry = sink.entries.remove();
         applier.dropped(entry);
-        assertEquals(new PlanAnswer.Unknown(), sink.answers.get(1L));
-        assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(2L));
+        assertEquals(new PlanAnswer.Unknown(), sink.responses.get(1L));
+        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(2L));
         applier.offer(3, plans.get(1));
         applier.flush();
         commitNext(applier);
-        assertInstanceOf(PlanAnswer.Committed.class, sink.answers.get(3L));
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(3L));
         assertThrows(InvariantBroken.class, () -> applier.dropped(entry));
     }
 
@@ -334,7 +337,7 @@ final class PlanApplierTest {
         applier.flush();
         Command.CommitPlans entry = sink.entries.remove();
         applier.judged(entry, world.apply(entry));
-        PlanAnswer.Refused refused = assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(1L));
+        PlanAnswer.Refused refused = assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(1L));
         assertTrue(refused.reason().contains("term"), refused.reason());
     }
 
@@ -357,9 +360,9 @@ final class PlanApplierTest {
         assertTrue(applier.hasCapacity());
         assertEquals(2, sink.entries.size());
         long last = 0;
-        for (Command.CommitPlans.Numbered one : sink.entries.getLast().plans()) {
-            assertTrue(one.sequence() > last);
-            last = one.sequence();
+        for (Command.CommitPlans.Numbered numbered : sink.entries.getLast().plans()) {
+            assertTrue(numbered.sequence() > last);
+            last = numbered.sequence();
         }
         assertEquals(5, last);
     }
@@ -373,11 +376,11 @@ final class PlanApplierTest {
         List<PlanAlterations.Alteration> alterations = PlanAlterations.all();
         assertTrue(alterations.size() > 50);
         for (PlanAlterations.Alteration alteration : alterations) {
-            sink.answers.clear();
+            sink.responses.clear();
             offerToWorld(alteration.plan());
             if (alteration.isWhole()) {
                 assertTrue(sink.entries.isEmpty(), alteration.name());
-                assertInstanceOf(PlanAnswer.Refused.class, sink.answers.get(1L), alteration.name());
+                assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(1L), alteration.name());
             } else if (!sink.entries.isEmpty()) {
                 Plan left = sink.entries.remove().plans().get(0).plan();
                 assertTrue(rows(left) < rows(alteration.plan()), alteration.name());
@@ -414,13 +417,15 @@ final class PlanApplierTest {
     private void commitAbove(PlanApplier applier, long above) {
         Command.CommitPlans entry = sink.entries.remove();
         List<Command.CommitPlans.Numbered> raised = new ArrayList<>();
-        entry.plans().forEach(one -> raised.add(new Command.CommitPlans.Numbered(one.sequence() + above, one.plan())));
+        entry.plans()
+                .forEach(numbered ->
+                        raised.add(new Command.CommitPlans.Numbered(numbered.sequence() + above, numbered.plan())));
         CommandOutcome.PlansJudged outcome = assertInstanceOf(
                 CommandOutcome.PlansJudged.class, world.apply(new Command.CommitPlans(entry.term(), raised)));
         List<CommandOutcome.PlanOutcome> lowered = new ArrayList<>();
         outcome.plans()
-                .forEach(one -> lowered.add(new CommandOutcome.PlanOutcome(
-                        one.sequence() - above, one.placedCount(), one.refusedCount(), one.refusal())));
+                .forEach(plan -> lowered.add(new CommandOutcome.PlanOutcome(
+                        plan.sequence() - above, plan.placedCount(), plan.refusedCount(), plan.refusal())));
         applier.judged(entry, new CommandOutcome.PlansJudged(outcome.index(), lowered));
         applier.observe(world.view());
     }
@@ -465,7 +470,7 @@ final class PlanApplierTest {
     /** Records the output of the applier. */
     private static final class Sink implements ApplierOutput {
         final ArrayDeque<Command.CommitPlans> entries = new ArrayDeque<>();
-        final SortedMap<Long, PlanAnswer> answers = new TreeMap<>();
+        final SortedMap<Long, PlanAnswer> responses = new TreeMap<>();
 
         @Override
         public void propose(Command.CommitPlans entry) {
@@ -478,8 +483,8 @@ final class PlanApplierTest {
         }
 
         @Override
-        public void answer(long ticket, PlanAnswer answer) {
-            assertTrue(answers.put(ticket, answer) == null, "answered twice");
+        public void answer(long ticket, PlanAnswer response) {
+            assertTrue(responses.put(ticket, response) == null, "answered twice");
         }
     }
 }

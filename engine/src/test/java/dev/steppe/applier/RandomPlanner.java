@@ -46,8 +46,8 @@ final class RandomPlanner {
 
     /** Its leases belong to other planners now. */
     void drop() {
-        queue.forEach(one -> one.run.abandoned());
-        submitted.forEach(one -> one.run.abandoned());
+        queue.forEach(work -> work.run.abandoned());
+        submitted.forEach(work -> work.run.abandoned());
         queue.clear();
         submitted.clear();
     }
@@ -72,7 +72,7 @@ final class RandomPlanner {
             queue.remove(now);
             submitted.add(now);
             region.listen();
-            region.offer(submit.plan(), answer -> answered(region, now, answer));
+            region.offer(submit.plan(), response -> answered(region, now, response));
         }
     }
 
@@ -83,17 +83,17 @@ final class RandomPlanner {
         }
     }
 
-    private void answered(LoadRegion region, Work asked, PlanAnswer answer) {
-        if (!submitted.remove(asked)) {
+    private void answered(LoadRegion region, Work requested, PlanAnswer response) {
+        if (!submitted.remove(requested)) {
             return;
         }
-        Step next = LoadRegion.step(asked.run, answer);
+        Step next = LoadRegion.step(requested.run, response);
         if (next == null) {
-            asked.run.abandoned();
-            region.broker().nack(asked.lease.evaluation().id(), asked.lease.token(), region.nowMs());
+            requested.run.abandoned();
+            region.broker().nack(requested.lease.evaluation().id(), requested.lease.token(), region.nowMs());
         } else {
-            asked.step = next;
-            goOnWith(asked);
+            requested.step = next;
+            goOnWith(requested);
         }
     }
 

@@ -97,13 +97,13 @@ final class RegionCase {
         return told();
     }
 
-    /** The answers to planners, in the order of their numbers. */
+    /** The responses to planners, in the order of their numbers. */
     private String told() {
         List<String> told = new ArrayList<>();
         slots.forEach((number, slot) -> {
-            String answer = slot.takeAnswer();
-            if (!answer.isEmpty()) {
-                told.add(number + " " + answer);
+            String response = slot.takeResponse();
+            if (!response.isEmpty()) {
+                told.add(number + " " + response);
             }
         });
         return String.join(", ", told);

@@ -42,7 +42,7 @@ final class ShutdownCasesTest {
         private final CaseClients clients = new CaseClients(region);
 
         private String say(CaseLine line) {
-            String answer = switch (line.word(0)) {
+            String response = switch (line.word(0)) {
                 case "settle" -> planners.settle();
                 case "runs" -> nodes(line, row -> true);
                 case "waits" ->
@@ -50,13 +50,13 @@ final class ShutdownCasesTest {
                 case "why" -> why(JobKey.of(line.word(1)));
                 default -> "";
             };
-            if (!line.isExpectation() && answer.isEmpty()) {
+            if (!line.isExpectation() && response.isEmpty()) {
                 act(line);
             }
             while (region.applyNext()) {
                 region.listen();
             }
-            return answer;
+            return response;
         }
 
         private void act(CaseLine line) {

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 final class NodeFitTest {
     @Test
     void namesTheFirstDimensionThatFallsShort() {
-        Resources ask = new Resources(100, 200, 300);
-        assertEquals(NodeFit.FITS, NodeFit.check(100, 200, 300, ask));
-        assertEquals(NodeFit.SHORT_OF_CPU, NodeFit.check(99, 199, 299, ask));
-        assertEquals(NodeFit.SHORT_OF_MEMORY, NodeFit.check(100, 199, 299, ask));
-        assertEquals(NodeFit.SHORT_OF_DISK, NodeFit.check(100, 200, 299, ask));
+        Resources demand = new Resources(100, 200, 300);
+        assertEquals(NodeFit.FITS, NodeFit.check(100, 200, 300, demand));
+        assertEquals(NodeFit.SHORT_OF_CPU, NodeFit.check(99, 199, 299, demand));
+        assertEquals(NodeFit.SHORT_OF_MEMORY, NodeFit.check(100, 199, 299, demand));
+        assertEquals(NodeFit.SHORT_OF_DISK, NodeFit.check(100, 200, 299, demand));
     }
 
     @Test
@@ -45,15 +45,15 @@ final class NodeFitTest {
             @ForAll @IntRange(min = -3, max = 3) int freeMemoryMb,
             @ForAll @IntRange(min = -3, max = 3) int freeDiskMb,
             @ForAll @IntRange(max = 3) int amount) {
-        Resources ask = new Resources(amount, amount / 2, 3 - amount);
+        Resources demand = new Resources(amount, amount / 2, 3 - amount);
         Map<Dimension, Integer> free = new EnumMap<>(Dimension.class);
         free.put(Dimension.CPU, freeCpuMhz);
         free.put(Dimension.MEMORY, freeMemoryMb);
         free.put(Dimension.DISK, freeDiskMb);
         Optional<Dimension> expected = Arrays.stream(Dimension.values())
-                .filter(dimension -> free.get(dimension) - (long) dimension.of(ask) < 0)
+                .filter(dimension -> free.get(dimension) - (long) dimension.of(demand) < 0)
                 .findFirst();
-        int code = NodeFit.check(freeCpuMhz, freeMemoryMb, freeDiskMb, ask);
+        int code = NodeFit.check(freeCpuMhz, freeMemoryMb, freeDiskMb, demand);
         assertEquals(expected, code == NodeFit.FITS ? Optional.empty() : Optional.of(NodeFit.dimension(code)));
     }
 }

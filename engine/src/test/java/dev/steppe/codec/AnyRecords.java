@@ -89,8 +89,8 @@ public final class AnyRecords {
 
     private List<Change<Object>> changesOf(Type type, @Nullable Object value) {
         List<Change<Object>> changes = new ArrayList<>();
-        if (value instanceof Record one) {
-            changes(one).forEach(change -> changes.add(new Change<>("." + change.member(), change.value())));
+        if (value instanceof Record nested) {
+            changes(nested).forEach(change -> changes.add(new Change<>("." + change.member(), change.value())));
             return changes;
         }
         if (value instanceof List<?> rows && !rows.isEmpty()) {
@@ -160,9 +160,9 @@ public final class AnyRecords {
     }
 
     private Object record(Class<?> type) {
-        List<Object> usual = constants(type);
-        if (!usual.isEmpty() && random.nextInt(3) == 0) {
-            return oneOf(usual);
+        List<Object> defaultValues = constants(type);
+        if (!defaultValues.isEmpty() && random.nextInt(3) == 0) {
+            return oneOf(defaultValues);
         }
         RecordComponent[] members = type.getRecordComponents();
         for (int i = 0; i < TRIES_MAX; i++) {
@@ -183,8 +183,8 @@ public final class AnyRecords {
     private static List<Object> constants(Class<?> type) {
         List<Object> constants = new ArrayList<>();
         for (Field field : type.getDeclaredFields()) {
-            boolean isUsual = Modifier.isStatic(field.getModifiers()) && Modifier.isPublic(field.getModifiers());
-            if (isUsual && field.getType() == type) {
+            boolean isDefault = Modifier.isStatic(field.getModifiers()) && Modifier.isPublic(field.getModifiers());
+            if (isDefault && field.getType() == type) {
                 try {
                     constants.add(field.get(null));
                 } catch (IllegalAccessException e) {

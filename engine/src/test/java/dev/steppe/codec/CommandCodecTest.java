@@ -140,14 +140,14 @@ final class CommandCodecTest {
         Random random = new Random(seed);
         List<UnsafeBuffer> damaged = new ArrayList<>();
         for (int round = 0; round < 20; round++) {
-            byte[] one = bytes.clone();
+            byte[] item = bytes.clone();
             for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
-                one[random.nextInt(one.length)] = (byte) 0xff;
+                item[random.nextInt(item.length)] = (byte) 0xff;
             }
-            damaged.add(new UnsafeBuffer(one));
+            damaged.add(new UnsafeBuffer(item));
         }
-        for (UnsafeBuffer one : damaged) {
-            long allocatedBytes = allocatedBytes(one);
+        for (UnsafeBuffer buffer : damaged) {
+            long allocatedBytes = allocatedBytes(buffer);
             // A refusal and the decoders allocate a little; a trusted false length would allocate 64 KiB and more.
             assertTrue(
                     allocatedBytes <= 16_384 + 10L * bytes.length,

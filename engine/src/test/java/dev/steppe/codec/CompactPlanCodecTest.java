@@ -33,7 +33,7 @@ final class CompactPlanCodecTest {
         assertEquals(entry, codec.decode(buffer, 3, lengthBytes));
         long boundBytes = PlanSize.ENTRY_BYTES
                 + entry.plans().stream()
-                        .mapToLong(one -> PlanSize.of(one.plan()))
+                        .mapToLong(numbered -> PlanSize.of(numbered.plan()))
                         .sum();
         assertTrue(lengthBytes <= boundBytes, lengthBytes + " bytes, bound " + boundBytes);
     }

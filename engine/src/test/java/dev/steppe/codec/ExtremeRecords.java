@@ -100,8 +100,8 @@ public final class ExtremeRecords {
 
     private List<Change<Object>> changesOf(Class<?> type, @Nullable Object value) {
         List<Change<Object>> changes = new ArrayList<>();
-        if (value instanceof Record one) {
-            of(one).forEach(change -> changes.add(new Change<>("." + change.member(), change.value())));
+        if (value instanceof Record nested) {
+            of(nested).forEach(change -> changes.add(new Change<>("." + change.member(), change.value())));
         } else if (value instanceof List<?> rows) {
             changesOfRows(rows, changes);
         } else if (value instanceof SortedMap<?, ?> rows) {
@@ -113,7 +113,8 @@ public final class ExtremeRecords {
         } else if (value instanceof String) {
             some(TEXTS).forEach(text -> changes.add(change(text, text)));
         } else if (value instanceof Enum<?> word) {
-            Arrays.stream(word.getDeclaringClass().getEnumConstants()).forEach(one -> changes.add(change(one, one)));
+            Arrays.stream(word.getDeclaringClass().getEnumConstants())
+                    .forEach(constant -> changes.add(change(constant, constant)));
         } else if (value instanceof Integer) {
             NUMBERS.forEach(number -> changes.add(change(number, number)));
             some(ODD_NUMBERS).forEach(number -> changes.add(change(number, number)));

@@ -65,7 +65,7 @@ final class ValueCodecTest {
     }
 
     @Test
-    void takesAByteForTheUsualValue() {
+    void takesAByteForTheDefaultValue() {
         assertArrayEquals(new byte[] {0}, bytes(PlacementCodecs.HELD, Held.NONE));
         assertArrayEquals(new byte[] {0}, bytes(HistoryCodecs.HISTORY, History.NONE));
         assertArrayEquals(new byte[] {0}, bytes(PlacementCodecs.BLOCKAGE, Blockage.NONE));
@@ -80,7 +80,7 @@ final class ValueCodecTest {
     }
 
     @Test
-    void refusesTheUsualValueWrittenOut() {
+    void refusesTheDefaultValueWrittenOut() {
         assertEquals(
                 "what is usual is written out before byte 5",
                 refusal(PlacementCodecs.HELD, new byte[] {1, 0, 0, 0, 0}));
@@ -106,10 +106,10 @@ final class ValueCodecTest {
             if (!Modifier.isStatic(field.getModifiers()) || field.getType() != EnumCodec.class) {
                 continue;
             }
-            EnumCodec<?> one = (EnumCodec<?>) field.get(null);
-            Enum<?>[] constants = one.byCode().get(0).getDeclaringClass().getEnumConstants();
-            assertEquals(Set.of(constants), Set.copyOf(one.byCode()), field.getName());
-            assertEquals(constants.length, one.byCode().size(), field.getName());
+            EnumCodec<?> codec = (EnumCodec<?>) field.get(null);
+            Enum<?>[] constants = codec.byCode().get(0).getDeclaringClass().getEnumConstants();
+            assertEquals(Set.of(constants), Set.copyOf(codec.byCode()), field.getName());
+            assertEquals(constants.length, codec.byCode().size(), field.getName());
             enumCount++;
         }
         assertEquals(29, enumCount);

@@ -129,9 +129,9 @@ final class CommandGoldenTest {
     /** The size of a placement on a node that the entry has not named yet. */
     @Test
     void writesAPlainPlacementInSixtyBytes() {
-        int one = codec.encode(plain(1), buffer, 0);
+        int single = codec.encode(plain(1), buffer, 0);
         int hundred = codec.encode(plain(100), buffer, 0);
-        assertEquals(59, (hundred - one) / 99);
+        assertEquals(59, (hundred - single) / 99);
     }
 
     private static CommitPlans plain(int placeCount) {

@@ -38,7 +38,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The reason text of each requirement ({@code engine/docs/reference/feasibility.md#reasons}), and the cache of results. */
+/**
+ * The reason text of each requirement ({@code engine/docs/reference/feasibility.md#reasons}), and the cache of results.
+ */
 final class GroupFeasibilityTest {
     private static final NodeNetwork BRIDGE = new NodeNetwork("bridge", "", List.of());
     private static final NodeNetwork PUBLIC =
@@ -78,11 +80,11 @@ final class GroupFeasibilityTest {
         expected.add(null);
         FeasibleWorld world = new FeasibleWorld();
         nodes.forEach(world::with);
-        GroupFeasibility asked = new FeasibilityMemo(1).of(version(job), group, world.view());
+        GroupFeasibility requested = new FeasibilityMemo(1).of(version(job), group, world.view());
         for (int i = 0; i < nodes.size(); i++) {
             assertEquals(expected.get(i), GroupConditions.of(job, group).refusal(nodes.get(i)));
-            assertEquals(expected.get(i), asked.reason(i));
-            assertEquals(i > 1, asked.isCandidate(i));
+            assertEquals(expected.get(i), requested.reason(i));
+            assertEquals(i > 1, requested.isCandidate(i));
         }
     }
 
@@ -189,11 +191,11 @@ final class GroupFeasibilityTest {
                 .with(node("n2", Map.of(), sick))
                 .view();
         TaskGroup group = group("g");
-        GroupFeasibility asked = new FeasibilityMemo(1).of(version(job("j", List.of(), group)), group, view);
-        assertFalse(asked.admits(0, 0));
-        assertTrue(asked.admits(1, 0));
-        assertFalse(asked.admits(2, 0));
-        assertEquals(Map.of("class 0", true), ClassVerdicts.of(List.of(asked), number -> "class " + number));
+        GroupFeasibility requested = new FeasibilityMemo(1).of(version(job("j", List.of(), group)), group, view);
+        assertFalse(requested.admits(0, 0));
+        assertTrue(requested.admits(1, 0));
+        assertFalse(requested.admits(2, 0));
+        assertEquals(Map.of("class 0", true), ClassVerdicts.of(List.of(requested), number -> "class " + number));
     }
 
     @Test
@@ -258,10 +260,10 @@ final class GroupFeasibilityTest {
                 .view();
         TaskGroup group = group("g");
         FeasibilityMemo memo = new FeasibilityMemo(2, unused -> List.of(), List.of(unique));
-        GroupFeasibility asked = memo.of(version(job("j", List.of(), group)), group, view);
-        assertNull(asked.reason(0));
-        assertEquals("odd for j", asked.reason(1));
-        assertTrue(asked.escapes());
+        GroupFeasibility requested = memo.of(version(job("j", List.of(), group)), group, view);
+        assertNull(requested.reason(0));
+        assertEquals("odd for j", requested.reason(1));
+        assertTrue(requested.escapes());
         assertEquals(
                 "odd for k",
                 memo.of(version(job("k", List.of(), group)), group, view).reason(1),
@@ -280,9 +282,9 @@ final class GroupFeasibilityTest {
         String reason =
                 "feasibility check " + Broken.class.getName() + " threw java.lang.IllegalStateException: no rack of n0";
         FeasibilityMemo memo = new FeasibilityMemo(2, unused -> List.of(), List.of(check));
-        GroupFeasibility asked = memo.of(version(job), job.groups().get(0), view);
-        assertFalse(asked.admits(0, 0));
-        assertEquals(Map.of(reason, 1), asked.refusals().byReason());
+        GroupFeasibility requested = memo.of(version(job), job.groups().get(0), view);
+        assertFalse(requested.admits(0, 0));
+        assertEquals(Map.of(reason, 1), requested.refusals().byReason());
         GroupConditions whereApplied =
                 GroupConditions.of(job, job.groups().get(0), ConditionParser.NEWEST, List.of(check));
         assertEquals(reason, whereApplied.refusal(view.nodeAt(0).node()));

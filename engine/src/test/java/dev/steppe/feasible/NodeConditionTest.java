@@ -172,7 +172,7 @@ final class NodeConditionTest {
 
     private static Constraint constraint(String left, String operator, String right) {
         Operator found = Arrays.stream(Operator.values())
-                .filter(one -> one.text().equals(operator))
+                .filter(candidate -> candidate.text().equals(operator))
                 .findFirst()
                 .orElseThrow();
         return new Constraint(left, found, right);

@@ -77,11 +77,11 @@ final class SubmissionRulesTest {
         Constraint constraint = new Constraint(left, operator, right);
         List<JobProblem> problems = SubmissionRules.check(job().withConstraints(List.of(constraint)));
         assertEquals(1, problems.size(), problems::toString);
-        String sentence = problems.get(0).sentence();
-        assertTrue(sentence.startsWith("Constraints[0].") && sentence.contains(expected), sentence);
+        String message = problems.get(0).sentence();
+        assertTrue(message.startsWith("Constraints[0].") && message.contains(expected), message);
     }
 
-    /** The first release could place jobs with these conditions. */
+    /** Release e3bee49 could place jobs with these conditions. */
     @ParameterizedTest(name = "{0} {1} {2}")
     @CsvSource(delimiter = '|', textBlock = """
             ${node.datacentre}   | !=      | dc1
@@ -265,8 +265,8 @@ final class SubmissionRulesTest {
             """)
     void namesTheTimeZoneThatWasMeant(String written, String advice) {
         Job job = in(written);
-        String sentence = "Periodic.TimeZone is " + written + ", which the JDK of this server does not know; " + advice;
-        assertEquals(List.of(new JobProblem("Periodic.TimeZone", sentence)), SubmissionRules.check(job));
+        String message = "Periodic.TimeZone is " + written + ", which the JDK of this server does not know; " + advice;
+        assertEquals(List.of(new JobProblem("Periodic.TimeZone", message)), SubmissionRules.check(job));
         assertEquals(List.of(), JobRules.check(job), "servers may know different ones, so apply does not ask");
         assertEquals(List.of(), SubmissionRules.check(job, job), "it may stay as it is");
     }

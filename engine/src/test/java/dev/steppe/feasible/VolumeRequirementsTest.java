@@ -84,16 +84,16 @@ final class VolumeRequirementsTest {
         Volume volume = dynamic("v", "n0", true, List.of(new Volume.Mode(single, "file-system")));
         ProposedState proposal = new ProposedState(view);
         place(proposal, unknown, "g", 0, "n2");
-        GroupFeasibility asked = feasibility(view, job, writer, volume);
-        asked.use(proposal, 1);
-        assertEquals(NO_HOST_VOLUME, asked.reason(0));
-        assertNull(asked.reason(1), "there is a reader only");
-        assertEquals(NO_HOST_VOLUME, asked.reason(2), "who is not known may write");
-        assertNull(asked.reason(3));
+        GroupFeasibility requested = feasibility(view, job, writer, volume);
+        requested.use(proposal, 1);
+        assertEquals(NO_HOST_VOLUME, requested.reason(0));
+        assertNull(requested.reason(1), "there is a reader only");
+        assertEquals(NO_HOST_VOLUME, requested.reason(2), "who is not known may write");
+        assertNull(requested.reason(3));
         assertNull(feasibility(view, job, reader, volume).reason(0), "a reader disturbs nobody");
         place(proposal, job, "w", 1, "n3");
-        asked.use(proposal, 2);
-        assertEquals(NO_HOST_VOLUME, asked.reason(3), "the plan itself put a writer there");
+        requested.use(proposal, 2);
+        assertEquals(NO_HOST_VOLUME, requested.reason(3), "the plan itself put a writer there");
     }
 
     @Test
@@ -113,17 +113,17 @@ final class VolumeRequirementsTest {
             dynamic("v1", "n1", true, modes, claim),
             dynamic("v2", "n2", true, modes, new Volume.Claim(GONE, job.key(), "g", true))
         };
-        GroupFeasibility asked = feasibility(view, job, group, volumes);
-        assertNull(asked.reason(0), "the claim is met: any will do");
+        GroupFeasibility requested = feasibility(view, job, group, volumes);
+        assertNull(requested.reason(0), "the claim is met: any will do");
         ProposedState proposal = new ProposedState(view);
         proposal.stop(old);
-        asked.use(proposal, 0);
-        assertEquals(NO_HOST_VOLUME, asked.reason(0));
-        assertNull(asked.reason(1));
-        assertEquals(NO_HOST_VOLUME, asked.reason(2), "a claim of an allocation that is gone binds nobody");
+        requested.use(proposal, 0);
+        assertEquals(NO_HOST_VOLUME, requested.reason(0));
+        assertNull(requested.reason(1));
+        assertEquals(NO_HOST_VOLUME, requested.reason(2), "a claim of an allocation that is gone binds nobody");
         place(proposal, job, "g", 0, "n1");
-        asked.use(proposal, 1);
-        assertNull(asked.reason(2), "the claim is consumed");
+        requested.use(proposal, 1);
+        assertNull(requested.reason(2), "the claim is consumed");
     }
 
     @Test
@@ -173,11 +173,11 @@ final class VolumeRequirementsTest {
         Volume data = registered(true, List.of());
         assertEquals(full, refusal(view, 0, csi("data", false), data, disk));
         TaskGroup group = needing(group("g"), NetworkAsk.NONE, csi("data", false));
-        GroupFeasibility asked = feasibility(view, job("ours", List.of(), group), group, data, disk);
+        GroupFeasibility requested = feasibility(view, job("ours", List.of(), group), group, data, disk);
         ProposedState proposal = new ProposedState(view);
         proposal.stop(id);
-        asked.use(proposal, 0);
-        assertNull(asked.reason(0));
+        requested.use(proposal, 0);
+        assertNull(requested.reason(0));
     }
 
     @Test
@@ -187,11 +187,11 @@ final class VolumeRequirementsTest {
         StateView view = world.view();
         VolumeAsk each = new VolumeAsk("v", Kind.HOST, "data", false, "", "", true, false);
         TaskGroup group = needing(group("g"), NetworkAsk.NONE, each);
-        GroupFeasibility asked = feasibility(view, job("j", List.of(), group), group);
+        GroupFeasibility requested = feasibility(view, job("j", List.of(), group), group);
         for (int ordinal = 0; ordinal < 2; ordinal++) {
-            asked.use(new ProposedState(view), ordinal);
-            assertNull(asked.reason(ordinal));
-            assertEquals(NO_HOST_VOLUME, asked.reason(1 - ordinal));
+            requested.use(new ProposedState(view), ordinal);
+            assertNull(requested.reason(ordinal));
+            assertEquals(NO_HOST_VOLUME, requested.reason(1 - ordinal));
         }
     }
 
@@ -201,15 +201,15 @@ final class VolumeRequirementsTest {
         StateView view = world.view();
         VolumeAsk each = new VolumeAsk("v", Kind.CSI, "data", false, "", "", true, false);
         TaskGroup group = needing(group("g"), NetworkAsk.NONE, each);
-        GroupFeasibility asked = feasibility(view, job("j", List.of(), group), group);
-        asked.use(new ProposedState(view), 3);
-        assertEquals("CSI volume data[3] not found", asked.reason(0));
-        assertEquals(List.of("csi-volume:default:data[3]"), asked.missing());
-        assertEquals(true, asked.escapes());
+        GroupFeasibility requested = feasibility(view, job("j", List.of(), group), group);
+        requested.use(new ProposedState(view), 3);
+        assertEquals("CSI volume data[3] not found", requested.reason(0));
+        assertEquals(List.of("csi-volume:default:data[3]"), requested.missing());
+        assertEquals(true, requested.escapes());
     }
 
-    private static @Nullable String refusal(StateView view, int nodeOrdinal, VolumeAsk ask, Volume... volumes) {
-        TaskGroup group = needing(group("g"), NetworkAsk.NONE, ask);
+    private static @Nullable String refusal(StateView view, int nodeOrdinal, VolumeAsk request, Volume... volumes) {
+        TaskGroup group = needing(group("g"), NetworkAsk.NONE, request);
         return feasibility(view, job("ours", List.of(), group), group, volumes).reason(nodeOrdinal);
     }
 

@@ -120,10 +120,10 @@ final class EndedRunsTest {
 
     private void conclude(JobKey key, long evalId) {
         List<Command.ConcludeEvaluations.Conclusion> conclusions = new ArrayList<>();
-        for (Evaluation one : world.state().evaluationsOfJob(key)) {
-            if (one.id() <= evalId && !one.status().isTerminal()) {
+        for (Evaluation evaluation : world.state().evaluationsOfJob(key)) {
+            if (evaluation.id() <= evalId && !evaluation.status().isTerminal()) {
                 conclusions.add(new Command.ConcludeEvaluations.Conclusion(
-                        one.id(), Evaluation.Status.COMPLETE, world.index(), List.of()));
+                        evaluation.id(), Evaluation.Status.COMPLETE, world.index(), List.of()));
             }
         }
         world.apply(new Command.ConcludeEvaluations(FsmWorld.TERM, conclusions));
@@ -138,13 +138,13 @@ final class EndedRunsTest {
     /** Jobs for which the command creates evaluations, which are then completed. */
     private List<String> askedBy(Command command) {
         world.apply(command, CommandOutcome.Done.class);
-        List<Evaluation> asked = new ArrayList<>();
+        List<Evaluation> requested = new ArrayList<>();
         world.view().forEachOpenEvaluation(row -> {
             if (row.createIndex() == world.index()) {
-                asked.add(row);
+                requested.add(row);
             }
         });
-        asked.forEach(row -> conclude(row.job(), row.id()));
-        return asked.stream().map(row -> row.job().id()).toList();
+        requested.forEach(row -> conclude(row.job(), row.id()));
+        return requested.stream().map(row -> row.job().id()).toList();
     }
 }

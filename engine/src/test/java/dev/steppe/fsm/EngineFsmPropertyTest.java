@@ -133,8 +133,8 @@ final class EngineFsmPropertyTest {
                 remembered.put(run.view(), StateRecount.answers(run.view()));
             }
         }
-        remembered.forEach((view, answers) -> {
-            assertEquals(answers, StateRecount.answers(view));
+        remembered.forEach((view, responses) -> {
+            assertEquals(responses, StateRecount.answers(view));
             assertEquals(StateRecount.hashOf(view), view.stateHash());
         });
     }
@@ -203,7 +203,7 @@ final class EngineFsmPropertyTest {
     private static void checkDeployments(StateStore store) {
         store.tx().forEachOpenDeployment(row -> {
             long activeCount = store.tx().deploymentsOfJob(row.job()).stream()
-                    .filter(one -> one.status().isActive())
+                    .filter(deployment -> deployment.status().isActive())
                     .count();
             assertTrue(activeCount <= 1, () -> "active deployments of " + row.job());
             for (Deployment.GroupState group : row.groups()) {

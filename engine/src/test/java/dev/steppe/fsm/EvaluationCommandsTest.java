@@ -53,8 +53,8 @@ final class EvaluationCommandsTest {
     @Test
     void refusesMoreEvaluationsThanAnEntryHasIds() {
         world.submit(WEB);
-        Asked one = new Asked(WEB.key(), Trigger.NODE_UPDATE, 0, 0);
-        world.refuses(new Command.CreateEvaluations(Collections.nCopies(65_537, one)), Code.WRONG_STATE);
+        Asked request = new Asked(WEB.key(), Trigger.NODE_UPDATE, 0, 0);
+        world.refuses(new Command.CreateEvaluations(Collections.nCopies(65_537, request)), Code.WRONG_STATE);
     }
 
     @Test

@@ -53,7 +53,7 @@ final class FsmWorld {
         fsm = new EngineFsm(store, views::add);
     }
 
-    /** A region at level 0, where apply behaves as in the first release. */
+    /** A region at level 0, where apply behaves as in release e3bee49. */
     static FsmWorld atLevel0() {
         return new FsmWorld(StateStore.ofEmptyLog());
     }

@@ -31,8 +31,8 @@ final class JobCommandsTest {
 
     @Test
     void registersAndEvaluatesAFirstVersion() {
-        JobRegistered answer = world.apply(new Command.SubmitJob(WEB, 0, 7), JobRegistered.class);
-        assertEquals(new JobRegistered(1, 0, Evaluation.idAt(1, 0), 1), answer);
+        JobRegistered response = world.apply(new Command.SubmitJob(WEB, 0, 7), JobRegistered.class);
+        assertEquals(new JobRegistered(1, 0, Evaluation.idAt(1, 0), 1), response);
         JobVersion row = world.state().job(KEY);
         assertEquals(new JobVersion.Indexes(1, 1, 1, 0), row.indexes());
         assertEquals(7, row.submitTimeMs());
@@ -100,9 +100,9 @@ final class JobCommandsTest {
         world.submit(WEB);
         world.stage(overRegions(WEB), 1, "r1");
         long pending = world.state().staged(KEY).deploymentId();
-        JobRegistered answer =
+        JobRegistered response =
                 world.apply(new Command.SubmitJob(withEnv(WEB, "2"), Command.ANY_INDEX, 0), JobRegistered.class);
-        assertEquals(2, answer.version());
+        assertEquals(2, response.version());
         assertNull(world.state().staged(KEY));
         assertEquals(StatusReason.SUPERSEDED, world.state().deployment(pending).reason());
     }

@@ -52,14 +52,14 @@ final class NodeCommandsTest {
         world.runAll(job("api", 2, 1000), "n2");
         world.runAll(job("db", 1, 1000), "n1");
         world.apply(new Command.SetNodeStatus(List.of("n2", "n1", "nx", "n1"), NodeStatus.DOWN));
-        List<String> asked = new ArrayList<>();
+        List<String> requested = new ArrayList<>();
         world.view().forEachOpenEvaluation(row -> {
             if (row.createIndex() == world.index()) {
                 assertEquals(Trigger.NODE_UPDATE, row.trigger());
-                asked.add(row.job().id() + (row.id() - Evaluation.idAt(world.index(), 0)));
+                requested.add(row.job().id() + (row.id() - Evaluation.idAt(world.index(), 0)));
             }
         });
-        assertEquals(List.of("api0", "db1", "web2"), asked);
+        assertEquals(List.of("api0", "db1", "web2"), requested);
         assertEquals(NodeStatus.DOWN, world.state().node("n2").status());
         assertEquals(0, world.view().nodes().page(0).eligible()[0]);
     }
@@ -69,10 +69,10 @@ final class NodeCommandsTest {
         world.nodes(node("n1", 4000));
         world.runAll(WEB, "n1");
         world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN));
-        int asked = world.triggers(WEB.key()).size();
+        int requested = world.triggers(WEB.key()).size();
         world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY), CommandOutcome.Done.class);
         world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY), CommandOutcome.Done.class);
-        assertEquals(asked + 1, world.triggers(WEB.key()).size());
+        assertEquals(requested + 1, world.triggers(WEB.key()).size());
         assertEquals(world.index() - 1, world.state().node("n1").modifyIndex());
     }
 

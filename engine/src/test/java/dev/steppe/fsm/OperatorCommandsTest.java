@@ -215,10 +215,10 @@ final class OperatorCommandsTest {
         long id = world.runAll(WEB, "n1");
         world.apply(new Command.PauseDeployment(id, true), CommandOutcome.Done.class);
         assertEquals(DeploymentStatus.PAUSED, world.state().deployment(id).status());
-        int asked = world.triggers(KEY).size();
+        int requested = world.triggers(KEY).size();
         world.apply(new Command.PauseDeployment(id, false), CommandOutcome.Done.class);
         assertEquals(DeploymentStatus.RUNNING, world.state().deployment(id).status());
-        assertEquals(asked + 1, world.triggers(KEY).size());
+        assertEquals(requested + 1, world.triggers(KEY).size());
     }
 
     @Test
@@ -230,9 +230,9 @@ final class OperatorCommandsTest {
         assertFalse(world.state().node("n1").isReady());
         assertEquals(1, world.triggers(system.key()).size());
         world.apply(new Command.SetEligibility(List.of("n1"), Eligibility.ELIGIBLE), CommandOutcome.Done.class);
-        Evaluation asked = world.state().evaluationsOfJob(system.key()).get(1);
-        assertEquals(JobType.SYSTEM, asked.type());
-        assertEquals("n1", asked.nodeId());
+        Evaluation requested = world.state().evaluationsOfJob(system.key()).get(1);
+        assertEquals(JobType.SYSTEM, requested.type());
+        assertEquals("n1", requested.nodeId());
     }
 
     @Test

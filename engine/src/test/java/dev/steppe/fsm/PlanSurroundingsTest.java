@@ -95,7 +95,7 @@ final class PlanSurroundingsTest {
 
     private Plan updating(long evalId, JobKey key) {
         List<Plan.InPlace> updates = world.state().allocationsOfJob(key).stream()
-                .map(one -> new Plan.InPlace(one.id(), false))
+                .map(allocation -> new Plan.InPlace(allocation.id(), false))
                 .toList();
         return new Plan(
                 evalId, key, world.basis(key), false, List.of(), List.of(), updates, Plan.DeploymentChange.NONE);

@@ -195,12 +195,12 @@ final class RandomCommands {
             return new Command.CreateEvaluations(List.of(new Command.CreateEvaluations.Asked(
                     key(), Evaluation.Trigger.DEPLOYMENT_WATCHER, random.nextInt(100), 0)));
         }
-        Evaluation one = open.get(random.nextInt(open.size()));
+        Evaluation evaluation = open.get(random.nextInt(open.size()));
         Evaluation.Status[] statuses = Evaluation.Status.values();
         GroupFailure failure = new GroupFailure("g", 1, 1, 0, 1, new TreeMap<>(), new TreeMap<>());
         return new Command.ConcludeEvaluations(
                 term,
                 List.of(new Command.ConcludeEvaluations.Conclusion(
-                        one.id(), statuses[random.nextInt(statuses.length)], 1, List.of(failure))));
+                        evaluation.id(), statuses[random.nextInt(statuses.length)], 1, List.of(failure))));
     }
 }

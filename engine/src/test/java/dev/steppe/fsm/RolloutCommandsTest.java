@@ -257,10 +257,10 @@ final class RolloutCommandsTest {
     }
 
     private Plan adjusting(int desiredTotal, int desiredCanaries) {
-        List<Evaluation> asked = world.state().evaluationsOfJob(KEY);
+        List<Evaluation> requested = world.state().evaluationsOfJob(KEY);
         List<Plan.GroupGoal> goals = List.of(new Plan.GroupGoal("g", desiredTotal, desiredCanaries));
         Plan.DeploymentChange change = new Plan.DeploymentChange(List.of(), 0, false, goals);
-        return world.plan(asked.get(asked.size() - 1).id(), KEY, List.of(), List.of(), change);
+        return world.plan(requested.get(requested.size() - 1).id(), KEY, List.of(), List.of(), change);
     }
 
     @Test
@@ -453,9 +453,10 @@ final class RolloutCommandsTest {
         assertFalse(reverted.stable());
         assertEquals(world.index(), reverted.indexes().jobModifyIndex());
         assertNull(world.state().activeDeployment(reverted));
-        List<Evaluation> asked = world.state().evaluationsOfJob(KEY);
-        assertEquals(Trigger.DEPLOYMENT_WATCHER, asked.get(asked.size() - 1).trigger());
-        assertEquals(failed.id(), asked.get(asked.size() - 1).deploymentId());
+        List<Evaluation> requested = world.state().evaluationsOfJob(KEY);
+        assertEquals(
+                Trigger.DEPLOYMENT_WATCHER, requested.get(requested.size() - 1).trigger());
+        assertEquals(failed.id(), requested.get(requested.size() - 1).deploymentId());
     }
 
     @Test
@@ -477,8 +478,8 @@ final class RolloutCommandsTest {
         assertEquals(
                 failed.description() + "; rolling back to version 0",
                 world.state().deployment(failed.id()).description());
-        List<Evaluation> asked = world.state().evaluationsOfJob(KEY);
-        assertEquals(world.index(), asked.get(asked.size() - 1).createIndex());
+        List<Evaluation> requested = world.state().evaluationsOfJob(KEY);
+        assertEquals(world.index(), requested.get(requested.size() - 1).createIndex());
     }
 
     @Test
@@ -554,9 +555,9 @@ final class RolloutCommandsTest {
         world.apply(new Command.ScaleGroup(KEY, group, 3, Command.ANY_INDEX, 0));
         JobVersion scaled = world.state().job(KEY);
         assertEquals(2, scaled.version());
-        List<Evaluation> asked = world.state().evaluationsOfJob(KEY);
+        List<Evaluation> requested = world.state().evaluationsOfJob(KEY);
         Plan.DeploymentChange create = new Plan.DeploymentChange(Plan.GroupGoal.allOf(scaled.spec()), 0, false);
-        world.commitFully(world.plan(asked.get(asked.size() - 1).id(), KEY, List.of(), List.of(), create));
+        world.commitFully(world.plan(requested.get(requested.size() - 1).id(), KEY, List.of(), List.of(), create));
         long deploymentId = world.basis(KEY).deploymentId();
         world.apply(new Command.FailDeployment(deploymentId, StatusReason.UNHEALTHY, ""));
         assertEquals(

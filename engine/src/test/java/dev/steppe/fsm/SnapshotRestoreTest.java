@@ -196,13 +196,13 @@ final class SnapshotRestoreTest {
         }
         ahead.publish(100);
         StateView old = behind.publish(40);
-        List<Object> oldAnswers = StateRecount.answers(old);
+        List<Object> oldResponses = StateRecount.answers(old);
         behind.restore(ImageBytes.of(ahead.capture()), 100);
         StateView newer = behind.views.get(behind.views.size() - 1);
         assertEquals(100, newer.index());
         assertEquals(100, newer.journal().sinceIndex());
         assertTrue(newer.journal().sinceIndex() > old.index());
-        assertEquals(oldAnswers, StateRecount.answers(old));
+        assertEquals(oldResponses, StateRecount.answers(old));
         assertEquals(ahead.fsm.stateHash(), behind.fsm.stateHash());
         byte[] older = ImageBytes.of(new StateImage(old));
         assertThrows(InvariantBroken.class, () -> behind.fsm.restore(ImageBytes.source(older, 100)));

@@ -34,7 +34,7 @@ final class LeaderRequestsTest {
     private static final PeerIdentity SELF = new PeerIdentity(1, "eu", PeerRole.SERVER, 2, 1);
 
     private final MemoryNetwork network = new MemoryNetwork(1_000, 100_000);
-    private final List<Answer> answers = new ArrayList<>();
+    private final List<Answer> responses = new ArrayList<>();
     private final Server server = new Server();
     private long nowMs;
     private final LeaderRequests requests = new LeaderRequests(
@@ -47,7 +47,7 @@ final class LeaderRequestsTest {
             new LeaderRequests.Patience(100, 1_000, false),
             () -> nowMs);
 
-    /** Gives the answers that a test has prepared; records the ids of the requests. */
+    /** Gives the responses that a test has prepared; records the ids of the requests. */
     private static final class Server implements LinkListener {
         private final GatewayCodec codec = new GatewayCodec();
         private final Deque<LongFunction<Answer>> prepared = new ArrayDeque<>();
@@ -78,7 +78,7 @@ final class LeaderRequestsTest {
         public void onDown(Link ended, LinkDown reason) {}
 
         @Override
-        public void onRefused(String address, String sentence) {}
+        public void onRefused(String address, String message) {}
     }
 
     private void connect(int leaderVersion) throws Exception {
@@ -95,8 +95,8 @@ final class LeaderRequestsTest {
         network.deliverAll(100);
     }
 
-    private void ask(long requestId) {
-        requests.ask(new GatewayMessage.Read(requestId), answers::add);
+    private void request(long requestId) {
+        requests.ask(new GatewayMessage.Read(requestId), responses::add);
         work();
     }
 
@@ -110,27 +110,27 @@ final class LeaderRequestsTest {
         connect(BuildVersions.VERSION);
         server.prepared.add(id -> new NotLeader(id, -1));
         server.prepared.add(id -> new Accepted(id, 7, -1));
-        ask(5);
-        assertEquals(List.of(), answers);
+        request(5);
+        assertEquals(List.of(), responses);
         nowMs += 50;
         work();
-        assertEquals(List.of(new Accepted(5, 7, -1)), answers);
+        assertEquals(List.of(new Accepted(5, 7, -1)), responses);
         nowMs += 5_000;
         work();
         assertEquals(List.of(5L, 5L), server.received);
-        assertEquals(1, answers.size());
+        assertEquals(1, responses.size());
     }
 
     @Test
     void doesNotKnowTheOutcomeWhenTheLinkEnds() throws Exception {
         connect(BuildVersions.VERSION);
-        ask(5);
+        request(5);
         server.link.close();
         for (int i = 0; i < 20; i++) {
             nowMs += 50;
             work();
         }
-        assertEquals(List.of(new Unknown(5, "the link to server 1 ended before it answered")), answers);
+        assertEquals(List.of(new Unknown(5, "the link to server 1 ended before it answered")), responses);
         assertEquals(List.of(5L), server.received, "it may have been carried out");
     }
 
@@ -143,19 +143,19 @@ final class LeaderRequestsTest {
         network.deliverAll(100);
         assertTrue(requests.hasLink());
         server.prepared.add(id -> new Accepted(id, 7, -1));
-        ask(5);
-        assertEquals(List.of(new Accepted(5, 7, -1)), answers);
+        request(5);
+        assertEquals(List.of(new Accepted(5, 7, -1)), responses);
     }
 
     @Test
     void isBusyWhenNobodyLeadsForLong() throws Exception {
-        ask(5);
+        request(5);
         nowMs += 99;
         work();
-        assertEquals(List.of(), answers);
+        assertEquals(List.of(), responses);
         nowMs += 50;
         work();
-        assertEquals(List.of(new Busy(5)), answers);
+        assertEquals(List.of(new Busy(5)), responses);
         connect(BuildVersions.VERSION);
         work();
         assertEquals(List.of(), server.received);
@@ -164,9 +164,9 @@ final class LeaderRequestsTest {
     @Test
     void sendsNothingToAServerOfTheFirstReleaseWhichWouldCloseTheLink() throws Exception {
         connect(0);
-        ask(5);
-        String sentence = "server 1 leads, and its older build takes no requests from other servers: upgrade it";
-        assertEquals(List.of(new Refused(5, sentence)), answers);
+        request(5);
+        String message = "server 1 leads, and its older build takes no requests from other servers: upgrade it";
+        assertEquals(List.of(new Refused(5, message)), responses);
         assertEquals(List.of(), server.received);
     }
 }

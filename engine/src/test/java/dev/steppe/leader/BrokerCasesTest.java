@@ -44,7 +44,7 @@ final class BrokerCasesTest {
                     case "eval" -> write(row(line, Status.PENDING));
                     case "blocked" -> write(row(line, Status.BLOCKED));
                     case "lease" -> lease(line);
-                    case "answer" -> answer(line);
+                    case "answer" -> respond(line);
                     case "back" -> broker.nack(id(line), leases.get(id(line)).token(), nowMs);
                     case "stale" -> assertFalse(broker.nack(id(line), staleTokens.get(id(line)), nowMs), line.text());
                     case "extend" ->
@@ -84,7 +84,7 @@ final class BrokerCasesTest {
             }
         }
 
-        private void answer(CaseLine line) {
+        private void respond(CaseLine line) {
             Evaluation row = rows.get(id(line));
             long index = line.number("index", (int) row.modifyIndex() + 1);
             write(row.withStatus(Status.COMPLETE, line.number("snap", (int) row.modifyIndex()), List.of(), index));

@@ -54,7 +54,7 @@ final class CollectionCasesTest {
         }
 
         private String say(CaseLine line) {
-            String answer = "";
+            String response = "";
             JobKey job = JobKey.of(line.words().size() > 1 ? line.word(1) : NODE);
             switch (line.word(0)) {
                 case "job" -> region.apply(new Command.SubmitJob(job(line), Command.ANY_INDEX, 0));
@@ -68,11 +68,11 @@ final class CollectionCasesTest {
                     region.view().forEachOpenEvaluation(this::plan);
                 }
                 case "pass" -> pass(CaseLine.ms(line.word(1)));
-                case "rows" -> answer = rows(job);
+                case "rows" -> response = rows(job);
                 default -> throw new IllegalArgumentException(line.text());
             }
             settle();
-            return answer;
+            return response;
         }
 
         private static Job job(CaseLine line) {
@@ -128,7 +128,8 @@ final class CollectionCasesTest {
             do {
                 due.clear();
                 region.view().forEachOpenEvaluation(due::add);
-                due.removeIf(one -> one.status() == Evaluation.Status.BLOCKED || one.waitUntilMs() > region.nowMs());
+                due.removeIf(evaluation ->
+                        evaluation.status() == Evaluation.Status.BLOCKED || evaluation.waitUntilMs() > region.nowMs());
                 due.forEach(this::plan);
             } while (!due.isEmpty());
         }

@@ -129,9 +129,9 @@ final class DeploymentWatcherTest {
         publish(running(1, group(600_000, 600_000, 0, 0)), 10);
         assertEquals(List.of(), taken());
         publish(running(1, group(600_000, 600_000, 2, 0)), 20);
-        Command.CreateEvaluations asked = new Command.CreateEvaluations(
+        Command.CreateEvaluations requested = new Command.CreateEvaluations(
                 List.of(new Command.CreateEvaluations.Asked(APP, Trigger.DEPLOYMENT_WATCHER, 0, 1)));
-        assertEquals(List.of(asked), taken());
+        assertEquals(List.of(requested), taken());
         publish(running(1, group(600_000, 700_000, 2, 0)), 30);
         assertEquals(List.of(), taken());
     }
@@ -190,19 +190,20 @@ final class DeploymentWatcherTest {
         store.commit(++index, index);
         watcher.start(store.view(), 0, proposals::add);
         List<Integer> markedCounts = new ArrayList<>();
-        List<Integer> askedCounts = new ArrayList<>();
+        List<Integer> requestedCounts = new ArrayList<>();
         for (Command command : taken()) {
             if (command instanceof Command.MarkAllocations marks) {
                 markedCounts.add(marks.ids().size());
             } else {
-                askedCounts.add(((Command.CreateEvaluations) command).asked().size());
+                requestedCounts.add(
+                        ((Command.CreateEvaluations) command).asked().size());
             }
         }
         assertEquals(List.of(256, 256, 88), markedCounts);
-        assertEquals(List.of(256, 256, 88), askedCounts);
+        assertEquals(List.of(256, 256, 88), requestedCounts);
     }
 
-    /** Regions of the first release have such deployments, and counted every ended allocation as unhealthy. */
+    /** Regions at level 0 have such deployments, and counted every ended allocation as unhealthy. */
     @Test
     void doesNotRepeatACompletedRun() {
         store.tx().putNode(StateSamples.node("n1", "dc1", new Resources(6_000, 6_000, 180_000)), NodeStatus.READY, 1);

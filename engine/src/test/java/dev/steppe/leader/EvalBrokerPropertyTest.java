@@ -56,7 +56,7 @@ final class EvalBrokerPropertyTest {
             switch (random.nextInt(8)) {
                 case 0, 1 -> create();
                 case 2, 3 -> take();
-                case 4, 5 -> answer();
+                case 4, 5 -> respond();
                 case 6 -> nack();
                 default -> wake();
             }
@@ -96,7 +96,7 @@ final class EvalBrokerPropertyTest {
             }
         }
 
-        private void answer() {
+        private void respond() {
             if (leases.isEmpty()) {
                 return;
             }

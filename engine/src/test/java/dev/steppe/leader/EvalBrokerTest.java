@@ -126,7 +126,7 @@ final class EvalBrokerTest {
     }
 
     @Test
-    void makesTheNextPlannerWaitForTheLastAnswer() {
+    void makesTheNextPlannerWaitForTheLastResponse() {
         broker.observe(pending(1, "a", 50), 0);
         assertEquals(1, lease(0).waitIndex());
         broker.observe(pending(2, "a", 50), 0);
@@ -254,12 +254,12 @@ final class EvalBrokerTest {
     void refusesATokenOfAnotherEvaluation() {
         broker.observe(pending(1, "a", 50), 0);
         broker.observe(pending(2, "b", 50), 0);
-        Lease one = lease(0);
+        Lease lease = lease(0);
         lease(0);
-        assertFalse(broker.nack(2, one.token(), 0));
-        assertFalse(broker.nack(3, one.token(), 0));
+        assertFalse(broker.nack(2, lease.token(), 0));
+        assertFalse(broker.nack(3, lease.token(), 0));
         broker.observe(answered(pending(1, "a", 50), Status.COMPLETE, 2, 3), 0);
-        assertFalse(broker.nack(1, one.token(), 0), "the answer ended the lease");
+        assertFalse(broker.nack(1, lease.token(), 0), "the answer ended the lease");
     }
 
     private Lease lease(long nowMs) {

@@ -69,10 +69,13 @@ final class GarbageCollectorTest {
         assertNotNull(view.job(job.key()), "a job is kept for longer than what ran");
         passUntil(6 * HOUR_MS);
         assertNull(view.job(job.key()));
-        assertTrue(collected.stream().allMatch(one -> one.allocations().size() <= GarbageCollector.BATCH_MAX_COUNT));
+        assertTrue(collected.stream()
+                .allMatch(collect -> collect.allocations().size() <= GarbageCollector.BATCH_MAX_COUNT));
         assertEquals(
                 COUNT,
-                collected.stream().mapToInt(one -> one.allocations().size()).sum());
+                collected.stream()
+                        .mapToInt(collect -> collect.allocations().size())
+                        .sum());
         passUntil(30 * HOUR_MS);
         assertEquals(1, view.nodeCount(), "a node that is there stays");
         apply(new Command.SetNodeStatus(List.of("a"), NodeStatus.DOWN));
@@ -87,7 +90,7 @@ final class GarbageCollectorTest {
         collector.start(view, nowMs);
         nowMs += 2 * HOUR_MS;
         for (int i = 0; i < 100 && collected.isEmpty(); i++) {
-            collector.onTime(nowMs, one -> collected.add((Command.Collect) one)); // the command is lost
+            collector.onTime(nowMs, command -> collected.add((Command.Collect) command)); // the command is lost
         }
         assertEquals(1, collected.size());
         collected.clear();
@@ -208,7 +211,7 @@ final class GarbageCollectorTest {
                 List.of(StateSamples.node("a", "dc1", new Resources(20 * COUNT, 20 * COUNT, 400 * COUNT)))));
         Job job = StateSamples.job("j", COUNT, 10);
         apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
-        answer();
+        respond();
         assertEquals(COUNT, view.liveAllocationsOn(0).size());
         apply(new Command.ReportAllocations(
                 "a",
@@ -216,12 +219,12 @@ final class GarbageCollectorTest {
                         .map(row -> new Command.ReportAllocations.Report(row.id(), client, Health.UNKNOWN))
                         .toList()));
         apply(new Command.StopJob(job.key()));
-        answer();
+        respond();
         assertEquals(0, view.liveAllocationsOn(0).size());
         return job;
     }
 
-    private void answer() {
+    private void respond() {
         List<Evaluation> open = new ArrayList<>();
         view.forEachOpenEvaluation(open::add);
         Evaluation evaluation = open.get(0);

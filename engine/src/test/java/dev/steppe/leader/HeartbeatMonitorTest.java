@@ -326,7 +326,7 @@ final class HeartbeatMonitorTest {
         assertEquals(60_000, returnTime("a", nowMs));
     }
 
-    /** A client of the first release reports changes only. */
+    /** A client of release e3bee49 reports changes only. */
     @Test
     void waitsAMinuteForTheReportOfANodeThatComesBack() {
         put("a", NodeStatus.DOWN);
@@ -396,8 +396,8 @@ final class HeartbeatMonitorTest {
             for (long nowMs = 0; nowMs <= SILENCE_MS + 600_000; nowMs += 1_000) {
                 monitor.onHeartbeats(heard, nowMs, proposals::add);
                 monitor.onTime(nowMs, proposals::add);
-                for (Command one : taken()) {
-                    for (String id : ((Command.SetNodeStatus) one).nodeIds()) {
+                for (Command command : taken()) {
+                    for (String id : ((Command.SetNodeStatus) command).nodeIds()) {
                         downMs.add(nowMs);
                         becomes(id, NodeStatus.DOWN, nowMs);
                     }
@@ -423,7 +423,8 @@ final class HeartbeatMonitorTest {
         assertEquals(
                 List.of(256, 44),
                 taken().stream()
-                        .map(one -> ((Command.SetNodeStatus) one).nodeIds().size())
+                        .map(command ->
+                                ((Command.SetNodeStatus) command).nodeIds().size())
                         .toList());
     }
 
@@ -467,8 +468,8 @@ final class HeartbeatMonitorTest {
             nowMs += random.nextInt(3_000);
             String heard = "n" + random.nextInt(9);
             if (lastHeardMs.containsKey(heard)) {
-                tested.onHeartbeats(List.of(heard), nowMs, one -> {
-                    throw new AssertionError(one);
+                tested.onHeartbeats(List.of(heard), nowMs, command -> {
+                    throw new AssertionError(command);
                 });
                 lastHeardMs.put(heard, nowMs);
             }
@@ -479,7 +480,7 @@ final class HeartbeatMonitorTest {
                 }
             }
             TreeSet<String> down = new TreeSet<>();
-            tested.onTime(nowMs, one -> down.addAll(((Command.SetNodeStatus) one).nodeIds()));
+            tested.onTime(nowMs, command -> down.addAll(((Command.SetNodeStatus) command).nodeIds()));
             assertEquals(expected, down);
             for (String id : down) {
                 states.tx().putNode(node(id), NodeStatus.DOWN, step);

@@ -65,7 +65,8 @@ final class NodeDrainerTest {
         assertEquals(
                 List.of(256, 256, 88),
                 proposals.stream()
-                        .map(one -> ((Command.MarkAllocations) one).ids().size())
+                        .map(command ->
+                                ((Command.MarkAllocations) command).ids().size())
                         .toList());
     }
 

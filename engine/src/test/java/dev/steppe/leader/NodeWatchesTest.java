@@ -33,7 +33,7 @@ final class NodeWatchesTest {
 
     private final EngineWorld region = new EngineWorld();
     private final NodeWatches watches = new NodeWatches();
-    private final List<Answer> answers = new ArrayList<>();
+    private final List<Answer> responses = new ArrayList<>();
     private long nowMs = 1_000;
     private StateView seen = region.view();
 
@@ -52,7 +52,7 @@ final class NodeWatchesTest {
     void waitsUntilSomethingElseShouldRun() {
         Assigned first = watch(0);
         add(first.index());
-        assertEquals(1, answers.size(), "nothing has changed");
+        assertEquals(1, responses.size(), "nothing has changed");
         place("web");
         work();
         assertEquals(1, lastChanges().assignments().size());
@@ -77,7 +77,7 @@ final class NodeWatchesTest {
     }
 
     @Test
-    void namesEverythingIfAnAnswerWasLost() {
+    void namesEverythingIfAResponseWasLost() {
         place("web");
         long index = watch(0).index();
         place("db");
@@ -92,12 +92,12 @@ final class NodeWatchesTest {
         add(watch(0).index());
         region.apply(new Command.SetNodeStatus(List.of(NODE), NodeStatus.DISCONNECTED));
         work();
-        assertEquals(1, answers.size(), "the same allocation should run");
+        assertEquals(1, responses.size(), "the same allocation should run");
         region.apply(new Command.SetNodeStatus(List.of(NODE), NodeStatus.READY));
         work();
         assertEquals(
                 1,
-                assertInstanceOf(Assigned.class, answers.get(1)).assignments().size());
+                assertInstanceOf(Assigned.class, responses.get(1)).assignments().size());
     }
 
     @Test
@@ -109,7 +109,7 @@ final class NodeWatchesTest {
         work();
         assertEquals(
                 1,
-                assertInstanceOf(Assigned.class, answers.get(1)).assignments().size());
+                assertInstanceOf(Assigned.class, responses.get(1)).assignments().size());
     }
 
     @Test
@@ -118,7 +118,7 @@ final class NodeWatchesTest {
         add(watch(0).index());
         region.heal(job.key());
         work();
-        assertEquals(1, answers.size());
+        assertEquals(1, responses.size());
     }
 
     @Test
@@ -126,10 +126,10 @@ final class NodeWatchesTest {
         add(watch(0).index());
         nowMs += NodeWatches.WAIT_MAX_MS - 1;
         work();
-        assertEquals(1, answers.size());
+        assertEquals(1, responses.size());
         nowMs++;
         work();
-        assertEquals(2, answers.size());
+        assertEquals(2, responses.size());
     }
 
     @Test
@@ -137,10 +137,10 @@ final class NodeWatchesTest {
         long index = watch(0).index();
         add(index);
         add(index);
-        assertEquals(2, answers.size());
+        assertEquals(2, responses.size());
         nowMs += NodeWatches.WAIT_MAX_MS;
         work();
-        assertEquals(3, answers.size());
+        assertEquals(3, responses.size());
     }
 
     @Test
@@ -153,7 +153,7 @@ final class NodeWatchesTest {
                 List.of(new Watch(2, NODE, index)),
                 again.stream().map(LeaderMessage.Request::ask).toList());
         add(index);
-        assertEquals(2, answers.size(), "a new leader does not know what the client knows");
+        assertEquals(2, responses.size(), "a new leader does not know what the client knows");
     }
 
     @Test
@@ -177,15 +177,15 @@ final class NodeWatchesTest {
 
     private Assigned watch(long sinceIndex) {
         add(sinceIndex);
-        return assertInstanceOf(Assigned.class, answers.get(answers.size() - 1));
+        return assertInstanceOf(Assigned.class, responses.get(responses.size() - 1));
     }
 
     private AssignmentChanges lastChanges() {
-        return assertInstanceOf(AssignmentChanges.class, answers.get(answers.size() - 1));
+        return assertInstanceOf(AssignmentChanges.class, responses.get(responses.size() - 1));
     }
 
     private void add(long sinceIndex) {
-        watches.add(new Watch(answers.size() + 1, NODE, sinceIndex), answers::add, region.view(), nowMs);
+        watches.add(new Watch(responses.size() + 1, NODE, sinceIndex), responses::add, region.view(), nowMs);
     }
 
     private void onView() {

@@ -121,9 +121,9 @@ final class PeriodicDispatcherTest {
         List<Command> proposed = new ArrayList<>();
         dispatcher.onTime(wallMs, proposed::add);
         List<Long> times = new ArrayList<>();
-        for (Command one : proposed) {
-            times.add(((Command.LaunchPeriodic) one).launchTimeMs());
-            world.apply(one);
+        for (Command command : proposed) {
+            times.add(((Command.LaunchPeriodic) command).launchTimeMs());
+            world.apply(command);
             dispatcher.published(world.view());
         }
         return times;

@@ -116,21 +116,21 @@ final class PlanningTermTest {
     @Test
     void writesNoDrainIntoALogThatOlderServersRead() {
         Command drain = new Command.DrainNodes(List.of("n1"), DrainSpec.atOnce());
-        List<GatewayMessage.Answer> answers = new ArrayList<>();
+        List<GatewayMessage.Answer> responses = new ArrayList<>();
         LeaderMessage.Request request =
-                new LeaderMessage.Request(new GatewayMessage.Propose(5, drain), false, answers::add);
+                new LeaderMessage.Request(new GatewayMessage.Propose(5, drain), false, responses::add);
         handler.handle(request, published.get(), 0);
         String refusal = "this region cannot drain nodes yet: every server of the region must run this build first";
-        assertEquals(List.of(new GatewayMessage.Refused(5, refusal)), answers);
+        assertEquals(List.of(new GatewayMessage.Refused(5, refusal)), responses);
         handler.handle(request, published.get(), 1);
-        assertEquals(1, answers.size(), "the second one is in the log");
+        assertEquals(1, responses.size(), "the second one is in the log");
     }
 
     @Test
     void writesNoCommandIntoALogThatOlderServersCannotRead() {
         Command write = new Command.WriteKeyValues(
                 List.of(Command.WriteKeyValues.Write.put("a", Opaque.NONE, Command.ANY_INDEX)));
-        List<GatewayMessage.Answer> answers = new ArrayList<>();
+        List<GatewayMessage.Answer> responses = new ArrayList<>();
         JobKey web = JobKey.of("web");
         List<Command> commands = List.of(
                 write,
@@ -139,12 +139,12 @@ final class PlanningTermTest {
                 new Command.DispatchNamed(new Command.DispatchJob(web, new TreeMap<>(), Opaque.NONE, 0), "once"));
         for (Command command : commands) {
             handler.handle(
-                    new LeaderMessage.Request(new GatewayMessage.Propose(5, command), false, answers::add),
+                    new LeaderMessage.Request(new GatewayMessage.Propose(5, command), false, responses::add),
                     published.get(),
                     0);
         }
         String refusal = "this region cannot do that yet: every server of the region must run this build first";
-        assertEquals(Collections.nCopies(commands.size(), new GatewayMessage.Refused(5, refusal)), answers);
+        assertEquals(Collections.nCopies(commands.size(), new GatewayMessage.Refused(5, refusal)), responses);
     }
 
     private LeaderAgent leader() {
@@ -261,13 +261,13 @@ final class PlanningTermTest {
 
     private long live(JobKey key) {
         return published.get().allocationsOfJob(key).stream()
-                .filter(one -> !one.isTerminal())
+                .filter(allocation -> !allocation.isTerminal())
                 .count();
     }
 
     private boolean isAnswered(JobKey key) {
         return published.get().evaluationsOfJob(key).stream()
-                .allMatch(one -> one.status() != Evaluation.Status.PENDING);
+                .allMatch(evaluation -> evaluation.status() != Evaluation.Status.PENDING);
     }
 
     /** The planner places both jobs in turn: it was neither lost nor counted twice. */
@@ -488,9 +488,9 @@ final class PlanningTermTest {
     }
 
     private void pausePlanning(boolean isPaused) {
-        SchedulerConfig usual = SchedulerConfig.DEFAULT;
+        SchedulerConfig defaults = SchedulerConfig.DEFAULT;
         write(new Command.SetSchedulerConfig(
-                new SchedulerConfig(usual.algorithm(), usual.preemption(), false, false, isPaused)));
+                new SchedulerConfig(defaults.algorithm(), defaults.preemption(), false, false, isPaused)));
     }
 
     private static Job urgent(Job job) {

@@ -45,9 +45,9 @@ final class RequestValidatorTest {
     }
 
     private static Command reports(String nodeId, int count) {
-        Command.ReportAllocations.Report one = new Command.ReportAllocations.Report(
+        Command.ReportAllocations.Report report = new Command.ReportAllocations.Report(
                 new AllocationId(1, 1), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
-        return new Command.ReportAllocations(nodeId, Collections.nCopies(count, one));
+        return new Command.ReportAllocations(nodeId, Collections.nCopies(count, report));
     }
 
     static Stream<Arguments> absurdities() {
@@ -88,9 +88,9 @@ final class RequestValidatorTest {
 
     @ParameterizedTest
     @MethodSource("absurdities")
-    void refusesInvalidCommandsWithASentence(Command command, String sentence) {
+    void refusesInvalidCommandsWithAMessage(Command command, String message) {
         String refusal = refusal(command);
-        assertTrue(refusal.startsWith(sentence), refusal.substring(0, Math.min(200, refusal.length())));
+        assertTrue(refusal.startsWith(message), refusal.substring(0, Math.min(200, refusal.length())));
     }
 
     @Test

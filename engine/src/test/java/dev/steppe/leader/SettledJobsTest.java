@@ -50,8 +50,8 @@ final class SettledJobsTest {
 
     @Test
     void waitsForEvaluationsOpenAtTheCallAndForNoLaterOnes() {
-        StateView asked = submit(1);
-        jobs.add(KEY, asked, settled -> settledAt.add(settled.index()));
+        StateView requested = submit(1);
+        jobs.add(KEY, requested, settled -> settledAt.add(settled.index()));
         StateView later = submit(2);
         jobs.onView(later);
         assertEquals(List.of(), settledAt);
@@ -88,11 +88,11 @@ final class SettledJobsTest {
     @Test
     void ignoresAViewOlderThanTheCall() {
         StateView before = apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
-        StateView asked = submit(1);
-        jobs.add(KEY, asked, settled -> settledAt.add(settled.index()));
+        StateView requested = submit(1);
+        jobs.add(KEY, requested, settled -> settledAt.add(settled.index()));
         jobs.onView(before);
         assertEquals(List.of(), settledAt, "nothing was asked then, and that is no answer");
-        jobs.onView(conclude(asked, 0));
+        jobs.onView(conclude(requested, 0));
         assertEquals(List.of(3L), settledAt);
     }
 }

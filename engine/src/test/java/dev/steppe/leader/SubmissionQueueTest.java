@@ -45,7 +45,7 @@ final class SubmissionQueueTest {
 
     private final Mailbox<ProposalOutcome> outcomes = new Mailbox<>(64);
     private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
-    private final List<Answer> answers = new ArrayList<>();
+    private final List<Answer> responses = new ArrayList<>();
     private StateView view = new StateStore().view();
     private RaftNode<CommandOutcome> raft;
     private Proposals proposals;
@@ -83,7 +83,7 @@ final class SubmissionQueueTest {
         submit(batch("a"), Opaque.of("file of a"));
         submit(batch("b"), Opaque.NONE);
         submit(batch("c"), Opaque.of("file of c"));
-        assertEquals(List.of(0L, 0L, 0L), entriesOfAnswers());
+        assertEquals(List.of(0L, 0L, 0L), entriesOfResponses());
         assertEquals(
                 List.of("file of a", "file of c"),
                 view.keyValues("", "", 9).stream()
@@ -96,7 +96,7 @@ final class SubmissionQueueTest {
         for (String id : List.of("a", "b", "c")) {
             submit(batch(id), Opaque.of(new byte[ENTRY_MAX_BYTES / 3]));
         }
-        assertEquals(List.of(0L, 1L, 2L), entriesOfAnswers());
+        assertEquals(List.of(0L, 1L, 2L), entriesOfResponses());
     }
 
     @Test
@@ -106,10 +106,10 @@ final class SubmissionQueueTest {
         for (String name : List.of("a", "b", "c", "a")) {
             var dispatch = new Command.DispatchJob(PARENT, new TreeMap<>(), Opaque.of(name), 0);
             queue.dispatch(
-                    ++requestCount, new Command.DispatchWithPriority(dispatch, name, 0), JOB_BYTES, answers::add);
+                    ++requestCount, new Command.DispatchWithPriority(dispatch, name, 0), JOB_BYTES, responses::add);
         }
-        assertEquals(List.of(0L, 1L, 1L, 1L, 2L), entriesOfAnswers());
-        assertEquals(-1, ((Accepted) answers.get(4)).version(), "the child exists");
+        assertEquals(List.of(0L, 1L, 1L, 1L, 2L), entriesOfResponses());
+        assertEquals(-1, ((Accepted) responses.get(4)).version(), "the child exists");
         Job parent = Objects.requireNonNull(view.job(PARENT)).spec();
         assertEquals(
                 List.of(true, true, true),
@@ -123,20 +123,21 @@ final class SubmissionQueueTest {
     }
 
     private void submit(Job job, Opaque source) {
-        queue.submit(++requestCount, new Command.SubmitJob(job, Command.ANY_INDEX, 0), source, JOB_BYTES, answers::add);
+        queue.submit(
+                ++requestCount, new Command.SubmitJob(job, Command.ANY_INDEX, 0), source, JOB_BYTES, responses::add);
     }
 
     /** The entry of each request, counted from that of the first. */
-    private List<Long> entriesOfAnswers() {
+    private List<Long> entriesOfResponses() {
         queue.doWork();
-        runUntil(() -> answers.size() == requestCount && view.index() >= indexOf(answers.get(requestCount - 1)));
-        return answers.stream()
-                .map(answer -> indexOf(answer) - indexOf(answers.get(0)))
+        runUntil(() -> responses.size() == requestCount && view.index() >= indexOf(responses.get(requestCount - 1)));
+        return responses.stream()
+                .map(response -> indexOf(response) - indexOf(responses.get(0)))
                 .toList();
     }
 
-    private static long indexOf(Answer answer) {
-        return ((Accepted) answer).index();
+    private static long indexOf(Answer response) {
+        return ((Accepted) response).index();
     }
 
     private void runUntil(BooleanSupplier reached) {

@@ -32,7 +32,7 @@ final class TaskStateQueueTest {
     }
 
     private void send(long requestId, Write write) {
-        queue.add(requestId, new WriteKeyValues(List.of(write)), answer -> answered.add(answer.requestId()));
+        queue.add(requestId, new WriteKeyValues(List.of(write)), response -> answered.add(response.requestId()));
         queue.doWork();
     }
 

@@ -26,7 +26,7 @@ final class VariableWatchesTest {
             new VariableWatches((nodeId, known, view) -> known.allocation().equals(ELSEWHERE)
                     ? List.of()
                     : List.of("all", "of-" + known.allocation().sequence()));
-    private final List<Answer> answers = new ArrayList<>();
+    private final List<Answer> responses = new ArrayList<>();
     private long nowMs = 1_000;
 
     private void write(Write... writes) {
@@ -40,11 +40,11 @@ final class VariableWatchesTest {
     }
 
     private void watch(List<VariablesMark> known) {
-        watches.add(new WatchVariables(answers.size() + 1, "n1", known), answers::add, region.view(), nowMs);
+        watches.add(new WatchVariables(responses.size() + 1, "n1", known), responses::add, region.view(), nowMs);
     }
 
     private List<VariablesMark> last() {
-        return ((ChangedVariables) answers.get(answers.size() - 1)).changed();
+        return ((ChangedVariables) responses.get(responses.size() - 1)).changed();
     }
 
     /** Waits for changes of both allocations. */
@@ -56,7 +56,7 @@ final class VariableWatchesTest {
                 known.stream().map(VariablesMark::allocation).toList(),
                 "what the client does not know, it learns at once");
         watch(known);
-        assertEquals(1, answers.size(), "nothing has changed");
+        assertEquals(1, responses.size(), "nothing has changed");
         return known;
     }
 
@@ -64,7 +64,7 @@ final class VariableWatchesTest {
     void namesTheAllocationWhoseVariablesChange() {
         List<VariablesMark> before = watchBoth();
         write(Write.put("others", Opaque.of("{}"), Command.ANY_INDEX));
-        assertEquals(1, answers.size(), "no task may read that");
+        assertEquals(1, responses.size(), "no task may read that");
         write(put(OTHER));
         assertEquals(1, last().size());
         assertEquals(OTHER, last().get(0).allocation());
@@ -76,7 +76,7 @@ final class VariableWatchesTest {
         write(put(ONE));
         List<VariablesMark> known = watchBoth();
         write(Write.delete("of-" + ONE.sequence(), Command.ANY_INDEX));
-        assertEquals(2, answers.size());
+        assertEquals(2, responses.size());
         write(put(ONE));
         watch(known);
         assertEquals(ONE, last().get(0).allocation());
@@ -89,7 +89,7 @@ final class VariableWatchesTest {
         assertEquals(List.of(), last());
         nowMs += VariableWatches.WAIT_MAX_MS;
         watches.doWork(region.view(), nowMs);
-        assertEquals(3, answers.size());
+        assertEquals(3, responses.size());
         assertEquals(List.of(), last());
     }
 

@@ -79,8 +79,7 @@ final class WatcherAgentTest {
         agent.doWork();
         assertEquals(1, agent.failure().count());
         assertTrue(
-                agent.failure().sentence().contains("a mistake"),
-                agent.failure().sentence());
+                agent.failure().message().contains("a mistake"), agent.failure().message());
         agent.post(new WatcherMessage.Event(HINT));
         agent.doWork();
         agent.post(new WatcherMessage.Start("east", 3));

@@ -52,18 +52,18 @@ final class RegionWorker {
         return hasCanaries ? attempt(view, term) : plan(view, job, term);
     }
 
-    /** The answer of a real planner to the next evaluation; used for canaries. */
+    /** The response of a real planner to the next evaluation; used for canaries. */
     private @Nullable Command attempt(StateView view, long term) {
-        Evaluation asked = open(view);
-        if (asked == null) {
+        Evaluation requested = open(view);
+        if (requested == null) {
             return null;
         }
-        Plan plan = new Planner(PlannerConfig.DEFAULT).attempt(asked, view).plan();
+        Plan plan = new Planner(PlannerConfig.DEFAULT).attempt(requested, view).plan();
         return plan == null
                 ? new Command.ConcludeEvaluations(
                         term,
                         List.of(new Command.ConcludeEvaluations.Conclusion(
-                                asked.id(), Evaluation.Status.COMPLETE, view.index(), List.of())))
+                                requested.id(), Evaluation.Status.COMPLETE, view.index(), List.of())))
                 : new Command.CommitPlans(term, List.of(new Command.CommitPlans.Numbered(++sequence, plan)));
     }
 
@@ -112,8 +112,8 @@ final class RegionWorker {
 
     private @Nullable Command commit(
             StateView view, JobVersion job, @Nullable Deployment active, Work work, long term) {
-        Evaluation asked = open(view);
-        if (asked == null) {
+        Evaluation requested = open(view);
+        if (requested == null) {
             return new Command.CreateEvaluations(List.of(
                     new Command.CreateEvaluations.Asked(WorldJobs.APP, Evaluation.Trigger.DEPLOYMENT_WATCHER, 0, 0)));
         }
@@ -124,7 +124,8 @@ final class RegionWorker {
                 active == null ? 0 : active.id(),
                 active == null ? 0 : active.modifyIndex());
         Plan.DeploymentChange change = new Plan.DeploymentChange(work.create(), 0, work.complete());
-        Plan plan = new Plan(asked.id(), WorldJobs.APP, basis, false, work.places(), work.stops(), List.of(), change);
+        Plan plan =
+                new Plan(requested.id(), WorldJobs.APP, basis, false, work.places(), work.stops(), List.of(), change);
         return new Command.CommitPlans(term, List.of(new Command.CommitPlans.Numbered(++sequence, plan)));
     }
 

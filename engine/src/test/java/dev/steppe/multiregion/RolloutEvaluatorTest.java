@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * One region's watcher, with answers from the test: r0 of five regions, two at a time, which waits until 600,000 ms.
+ * One region's watcher, with responses from the test: r0 of five regions, two at a time, which waits until 600,000 ms.
  */
 final class RolloutEvaluatorTest {
     private static final List<String> REGIONS = List.of("r0", "r1", "r2", "r3", "r4");
@@ -110,8 +110,10 @@ final class RolloutEvaluatorTest {
         looked("UBBSB");
         assertEquals(
                 List.of("r1", "r2", "r4"),
-                said.stream().map(one -> ((RolloutIntent.Move) one).region()).toList());
-        answerAll(VerbOutcome.APPLIED);
+                said.stream()
+                        .map(intent -> ((RolloutIntent.Move) intent).region())
+                        .toList());
+        respondToAll(VerbOutcome.APPLIED);
         looked("USSSS");
         assertEquals("r0", move(RolloutVerb.COMMIT).region());
         answered("r0", VerbOutcome.APPLIED);
@@ -249,11 +251,11 @@ final class RolloutEvaluatorTest {
         watcher.onEvent(new RolloutEvent.Answered(move.requestId(), region, outcome, null, ""), nowMs, this::say);
     }
 
-    private void answerAll(VerbOutcome outcome) {
+    private void respondToAll(VerbOutcome outcome) {
         List<RolloutIntent> moves = List.copyOf(said);
         said.clear();
-        for (RolloutIntent one : moves) {
-            RolloutIntent.Move move = (RolloutIntent.Move) one;
+        for (RolloutIntent intent : moves) {
+            RolloutIntent.Move move = (RolloutIntent.Move) intent;
             watcher.onEvent(
                     new RolloutEvent.Answered(move.requestId(), move.region(), outcome, null, ""), nowMs, this::say);
         }

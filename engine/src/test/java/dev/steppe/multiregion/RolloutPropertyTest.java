@@ -73,9 +73,9 @@ final class RolloutPropertyTest {
         }
         int maxParallel = random.nextInt(4);
         long token = world.submit("amsterdam", app("v1", maxParallel, policy));
-        world.runUntil("answered", () -> world.answers.containsKey(token));
+        world.runUntil("answered", () -> world.responses.containsKey(token));
         world.settle();
-        if (world.answers.get(token) instanceof Effect.Registered registered) {
+        if (world.responses.get(token) instanceof Effect.Registered registered) {
             for (String region : TALK) {
                 assertOutcome(world, region, registered.rolloutId(), policy);
             }
@@ -115,7 +115,8 @@ final class RolloutPropertyTest {
             world.step();
         }
         long second = world.submit("tokyo", app("vB", random.nextInt(4), OnFailure.DEFAULT));
-        world.runUntil("both answered", () -> world.answers.containsKey(first) && world.answers.containsKey(second));
+        world.runUntil(
+                "both answered", () -> world.responses.containsKey(first) && world.responses.containsKey(second));
         world.settle();
         long firstVersion = registeredVersion(world, first);
         long secondVersion = registeredVersion(world, second);
@@ -127,7 +128,7 @@ final class RolloutPropertyTest {
 
     /** The version as which a submission was registered; -1 if it was not. */
     private static long registeredVersion(RolloutWorld world, long token) {
-        return world.answers.get(token) instanceof Effect.Registered registered ? registered.version() : -1;
+        return world.responses.get(token) instanceof Effect.Registered registered ? registered.version() : -1;
     }
 
     /** Another version submitted during a rollout ends it everywhere, and continues alone. */
@@ -161,7 +162,8 @@ final class RolloutPropertyTest {
             world.step();
         }
         long second = world.submit("tokyo", app("vB", random.nextInt(4), OnFailure.DEFAULT));
-        world.runUntil("both answered", () -> world.answers.containsKey(first) && world.answers.containsKey(second));
+        world.runUntil(
+                "both answered", () -> world.responses.containsKey(first) && world.responses.containsKey(second));
         world.settle();
         world.weather(RolloutWorld.Weather.FAIR);
         String last = register(world, app("vC", 2, OnFailure.DEFAULT));
@@ -172,7 +174,7 @@ final class RolloutPropertyTest {
 
     private static String register(RolloutWorld world, Job job) {
         long token = world.submit("tokyo", job);
-        world.runUntil("answered", () -> world.answers.containsKey(token));
+        world.runUntil("answered", () -> world.responses.containsKey(token));
         return world.rolloutOf(token);
     }
 

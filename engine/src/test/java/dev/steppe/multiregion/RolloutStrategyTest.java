@@ -40,7 +40,7 @@ final class RolloutStrategyTest {
 
     private String started(Job job) {
         long token = world.submit("amsterdam", job);
-        world.runUntil("answered", () -> world.answers.containsKey(token));
+        world.runUntil("answered", () -> world.responses.containsKey(token));
         return world.rolloutOf(token);
     }
 
@@ -55,8 +55,8 @@ final class RolloutStrategyTest {
 
     private RolloutReport report(String region, String verb, SortedMap<String, String> arguments) {
         long token = world.command(region, verb, arguments);
-        world.runUntil("answered", () -> world.answers.containsKey(token));
-        Effect.Reported reported = assertInstanceOf(Effect.Reported.class, world.answers.get(token));
+        world.runUntil("answered", () -> world.responses.containsKey(token));
+        Effect.Reported reported = assertInstanceOf(Effect.Reported.class, world.responses.get(token));
         assertEquals("", reported.refusal());
         return reported.report();
     }
@@ -102,7 +102,7 @@ final class RolloutStrategyTest {
         long cutOffMs = world.nowMs();
         world.runUntil("two hours have passed", () -> world.nowMs() > cutOffMs + 7_200_000);
         long successfulCount = world.statuses(rollout, TALK).stream()
-                .filter(one -> one == DeploymentStatus.SUCCESSFUL)
+                .filter(status -> status == DeploymentStatus.SUCCESSFUL)
                 .count();
         assertTrue(successfulCount == 0 || successfulCount >= 3, world.statuses(rollout, TALK)::toString);
         world.cutOff.clear();
@@ -138,18 +138,18 @@ final class RolloutStrategyTest {
     @Test
     void refusesOneOfTwoSubmissionsWithDisjointLists() {
         for (int seed = 0; seed < 200; seed++) {
-            RolloutWorld one = new RolloutWorld(seed, TALK);
+            RolloutWorld world = new RolloutWorld(seed, TALK);
             RolloutStrategy strategy = RolloutStrategy.of(0, OnFailure.DEFAULT);
-            long east = one.submit("tokyo", app("east", List.of("tokyo", "bangalore"), strategy));
-            long west = one.submit("sao-paulo", app("west", List.of("amsterdam", "sao-paulo"), strategy));
-            one.runUntil("answered", () -> one.answers.containsKey(east) && one.answers.containsKey(west));
-            boolean isBoth = one.answers.get(east) instanceof Effect.Registered
-                    && one.answers.get(west) instanceof Effect.Registered;
-            one.settle();
+            long east = world.submit("tokyo", app("east", List.of("tokyo", "bangalore"), strategy));
+            long west = world.submit("sao-paulo", app("west", List.of("amsterdam", "sao-paulo"), strategy));
+            world.runUntil("answered", () -> world.responses.containsKey(east) && world.responses.containsKey(west));
+            boolean isBoth = world.responses.get(east) instanceof Effect.Registered
+                    && world.responses.get(west) instanceof Effect.Registered;
+            world.settle();
             long runningCount = TALK.stream()
-                    .filter(region -> one.region(region).view().job(WorldJobs.APP) != null
-                            && !one.region(region).view().job(WorldJobs.APP).stopped())
-                    .map(region -> one.region(region).release())
+                    .filter(region -> world.region(region).view().job(WorldJobs.APP) != null
+                            && !world.region(region).view().job(WorldJobs.APP).stopped())
+                    .map(region -> world.region(region).release())
                     .distinct()
                     .count();
             assertTrue(runningCount <= 1, "seed " + seed + " runs two versions");
@@ -199,7 +199,7 @@ final class RolloutStrategyTest {
         assertEquals(Collections.nCopies(4, DeploymentStatus.SUCCESSFUL), world.statuses(rollout, TALK));
         assertEquals(List.of(5, 3, 3, 1), counts());
         long same = world.submit("bangalore", app("v1", TALK, RolloutStrategy.of(1, OnFailure.DEFAULT)));
-        world.runUntil("answered", () -> world.answers.containsKey(same));
+        world.runUntil("answered", () -> world.responses.containsKey(same));
         assertEquals("", world.rolloutOf(same), "the job has not changed");
         started(app("v2", TALK, RolloutStrategy.of(1, OnFailure.DEFAULT)));
         world.settle();
@@ -252,8 +252,8 @@ final class RolloutStrategyTest {
         world.settle();
         assertEquals(Collections.nCopies(4, DeploymentStatus.FAILED), world.statuses(rollout, TALK));
         long again = world.command("tokyo", "abort", NO_ARGUMENTS);
-        world.runUntil("answered", () -> world.answers.containsKey(again));
-        Effect.Reported refused = assertInstanceOf(Effect.Reported.class, world.answers.get(again));
+        world.runUntil("answered", () -> world.responses.containsKey(again));
+        Effect.Reported refused = assertInstanceOf(Effect.Reported.class, world.responses.get(again));
         assertEquals("the rollout of job default/app has nothing to abort", refused.refusal());
     }
 
@@ -264,7 +264,7 @@ final class RolloutStrategyTest {
         RolloutReport first = report("tokyo", "status", NO_ARGUMENTS);
         world.cutOff.addAll(TALK);
         long token = world.command("tokyo", "status", NO_ARGUMENTS);
-        Effect.Reported second = assertInstanceOf(Effect.Reported.class, world.answers.get(token), "at once");
+        Effect.Reported second = assertInstanceOf(Effect.Reported.class, world.responses.get(token), "at once");
         assertEquals(first.rolloutId(), second.report().rolloutId());
     }
 }

@@ -33,7 +33,7 @@ final class RolloutWorld {
     private static final int STEPS_MAX_COUNT = 200_000;
 
     final WorldChecks checks;
-    final TreeMap<Long, Effect> answers = new TreeMap<>();
+    final TreeMap<Long, Effect> responses = new TreeMap<>();
     private final TreeMap<String, WorldRegion> regions = new TreeMap<>();
     private final List<Runnable> bag = new ArrayList<>();
     private final RegionMessageCodec codec = new RegionMessageCodec();
@@ -81,12 +81,12 @@ final class RolloutWorld {
         return nowMs + region.clockOffsetMs;
     }
 
-    /** Submits to the leader of {@code name}; {@link #answers} will have the answer under the returned token. */
+    /** Submits to the leader of {@code name}; {@link #responses} will have the response under the returned token. */
     long submit(String name, Job job) {
         WorldRegion region = region(name);
         long token = ++lastClientToken;
         if (region.leader == null) {
-            answers.put(token, new Effect.Unknown(token, "no leader"));
+            responses.put(token, new Effect.Unknown(token, "no leader"));
             return token;
         }
         region.leader.federation.submit(token, job, nowMs, region.leader.output);
@@ -94,7 +94,7 @@ final class RolloutWorld {
         return token;
     }
 
-    /** An operator's command for the newest rollout of the job; {@link #answers} will have the answer. */
+    /** An operator's command for the newest rollout of the job; {@link #responses} will have the response. */
     long command(String name, String verb, SortedMap<String, String> arguments) {
         WorldRegion region = region(name);
         long token = ++lastClientToken;
@@ -123,19 +123,19 @@ final class RolloutWorld {
             report.append(region.name).append(": ");
             region.view()
                     .deploymentsOfJob(WorldJobs.APP)
-                    .forEach(one -> report.append("\n    v")
-                            .append(one.version().jobVersion())
+                    .forEach(deployment -> report.append("\n    v")
+                            .append(deployment.version().jobVersion())
                             .append(' ')
                             .append(
-                                    one.membership() == null
+                                    deployment.membership() == null
                                             ? "alone"
-                                            : one.membership().rolloutId())
+                                            : deployment.membership().rolloutId())
                             .append(' ')
-                            .append(one.status())
+                            .append(deployment.status())
                             .append(' ')
-                            .append(one.description())
+                            .append(deployment.description())
                             .append(' ')
-                            .append(one.groups()));
+                            .append(deployment.groups()));
             report.append('\n');
         }
         throw new AssertionError("never " + what + " at " + nowMs + " ms\n" + report);
@@ -282,7 +282,7 @@ final class RolloutWorld {
         WorldRegion.Server server = region.server(memberId);
         region.term++;
         region.leader = server;
-        region.servers.forEach(one -> one.federation.leaderIs(memberId));
+        region.servers.forEach(peer -> peer.federation.leaderIs(memberId));
         server.driver.start(region.name, region.term, timeIn(region), server.output);
         server.federation.start(region.term, region.view(), server.output);
         server.deployments.start(region.view(), timeIn(region), command -> proposeAsLeader(region, command));
@@ -315,14 +315,14 @@ final class RolloutWorld {
                         () -> server.federation.readable(read.token(), region.view(), timeIn(region), server.output)));
             } else if (effect instanceof Effect.Propose propose) {
                 bag.add(() -> decide(region, server, term, propose));
-            } else if (effect instanceof Effect.Registered one) {
-                answers.put(one.clientToken(), one);
-            } else if (effect instanceof Effect.Refused one) {
-                answers.put(one.clientToken(), one);
-            } else if (effect instanceof Effect.Reported one) {
-                answers.put(one.clientToken(), one);
-            } else if (effect instanceof Effect.Unknown one) {
-                answers.put(one.clientToken(), one);
+            } else if (effect instanceof Effect.Registered volume) {
+                responses.put(volume.clientToken(), volume);
+            } else if (effect instanceof Effect.Refused refused) {
+                responses.put(refused.clientToken(), refused);
+            } else if (effect instanceof Effect.Reported reported) {
+                responses.put(reported.clientToken(), reported);
+            } else if (effect instanceof Effect.Unknown unknown) {
+                responses.put(unknown.clientToken(), unknown);
             }
         }
     }
@@ -350,7 +350,8 @@ final class RolloutWorld {
             WorldRegion.Server leader = region.leader;
             if (leader != null) {
                 leader.federation.published(region.view(), leader.output);
-                leader.deployments.published(region.view(), timeIn(region), one -> proposeAsLeader(region, one));
+                leader.deployments.published(
+                        region.view(), timeIn(region), proposed -> proposeAsLeader(region, proposed));
                 carryOut(region, leader);
             }
         });
@@ -392,12 +393,12 @@ final class RolloutWorld {
         }
     }
 
-    /** The rollout in the answer for {@code token}. */
+    /** The rollout in the response for {@code token}. */
     String rolloutOf(long token) {
-        if (answers.get(token) instanceof Effect.Registered registered) {
+        if (responses.get(token) instanceof Effect.Registered registered) {
             return registered.rolloutId();
         }
-        throw new AssertionError("not registered: " + answers.get(token));
+        throw new AssertionError("not registered: " + responses.get(token));
     }
 
     /** Status of the rollout in each region, in the order of {@code names}. */

@@ -41,7 +41,7 @@ final class RolloutWorldTest {
         RolloutWorld world = withVersion0(OnFailure.DEFAULT);
         long token = world.submit("amsterdam", app("v1", 1, OnFailure.DEFAULT));
         world.settle();
-        Effect.Registered registered = assertInstanceOf(Effect.Registered.class, world.answers.get(token));
+        Effect.Registered registered = assertInstanceOf(Effect.Registered.class, world.responses.get(token));
         SortedMap<String, Integer> pairs = new TreeMap<>();
         TALK.forEach(region -> pairs.put(region, 2));
         assertEquals(pairs, registered.pairs());
@@ -181,8 +181,8 @@ final class RolloutWorldTest {
     void answersAnUnchangedSubmissionWithoutARollout() {
         RolloutWorld world = withVersion0(OnFailure.DEFAULT);
         long token = world.submit("bangalore", app("v0", 0, OnFailure.DEFAULT));
-        world.runUntil("answered", () -> world.answers.containsKey(token));
-        Effect.Registered same = assertInstanceOf(Effect.Registered.class, world.answers.get(token));
+        world.runUntil("answered", () -> world.responses.containsKey(token));
+        Effect.Registered same = assertInstanceOf(Effect.Registered.class, world.responses.get(token));
         assertEquals("", same.rolloutId());
         assertEquals(0, same.version());
         assertEquals(0, world.region("tokyo").view().job(WorldJobs.APP).version());
@@ -204,9 +204,9 @@ final class RolloutWorldTest {
         RolloutWorld world = withVersion0(OnFailure.DEFAULT);
         world.cutOff.add("bangalore");
         long token = world.submit("tokyo", app("v1", 1, OnFailure.DEFAULT));
-        world.runUntil("answered", () -> world.answers.containsKey(token));
-        Effect.Refused refused = assertInstanceOf(Effect.Refused.class, world.answers.get(token));
-        assertTrue(refused.sentence().contains("bangalore"), refused.sentence());
+        world.runUntil("answered", () -> world.responses.containsKey(token));
+        Effect.Refused refused = assertInstanceOf(Effect.Refused.class, world.responses.get(token));
+        assertTrue(refused.message().contains("bangalore"), refused.message());
         world.cutOff.clear();
         world.settle();
         assertEquals(List.of("v0", "v0", "v0", "v0"), releases(world));
@@ -226,8 +226,8 @@ final class RolloutWorldTest {
             return staged != null && staged.version() > version1;
         });
         world.cutOff.add("sao-paulo");
-        world.runUntil("refused", () -> world.answers.containsKey(token));
-        assertInstanceOf(Effect.Refused.class, world.answers.get(token));
+        world.runUntil("refused", () -> world.responses.containsKey(token));
+        assertInstanceOf(Effect.Refused.class, world.responses.get(token));
         world.cutOff.clear();
         world.settle();
         assertAll(world, rollout, DeploymentStatus.SUCCESSFUL, "v1");
@@ -267,13 +267,13 @@ final class RolloutWorldTest {
         RolloutWorld world = withVersion0(OnFailure.DEFAULT);
         String rollout = started(world, app("v1", 1, OnFailure.DEFAULT));
         world.runUntil("tokyo is blocked", () -> count(world, rollout, DeploymentStatus.BLOCKED) == 1);
-        Allocation one = world.region("tokyo").view().allocationsOfJob(WorldJobs.APP).stream()
+        Allocation allocation = world.region("tokyo").view().allocationsOfJob(WorldJobs.APP).stream()
                 .filter(row -> !row.isTerminal())
                 .findFirst()
                 .orElseThrow();
         Command.ReportAllocations.Report broken = new Command.ReportAllocations.Report(
-                one.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.UNHEALTHY);
-        world.propose("tokyo", new Command.ReportAllocations(one.nodeId(), List.of(broken)));
+                allocation.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.UNHEALTHY);
+        world.propose("tokyo", new Command.ReportAllocations(allocation.nodeId(), List.of(broken)));
         world.settle();
         assertAll(world, rollout, DeploymentStatus.FAILED, "v0");
         assertEquals(StatusReason.UNHEALTHY, world.part("tokyo", rollout).reason());
@@ -463,7 +463,7 @@ final class RolloutWorldTest {
         world.runUntil(
                 "all is answered",
                 () -> world.region(region).view().evaluationsOfJob(WorldJobs.APP).stream()
-                        .allMatch(one -> one.status().isTerminal()));
+                        .allMatch(evaluation -> evaluation.status().isTerminal()));
         long index = world.region(region).view().index();
         Cutoffs all = new Cutoffs(index, index, index, index, index);
         world.propose(
@@ -486,13 +486,13 @@ final class RolloutWorldTest {
 
     private static String started(RolloutWorld world, Job job) {
         long token = world.submit("amsterdam", job);
-        world.runUntil("answered", () -> world.answers.containsKey(token));
+        world.runUntil("answered", () -> world.responses.containsKey(token));
         return world.rolloutOf(token);
     }
 
     private static long count(RolloutWorld world, String rollout, DeploymentStatus status) {
         return world.statuses(rollout, TALK).stream()
-                .filter(one -> one == status)
+                .filter(deploymentStatus -> deploymentStatus == status)
                 .count();
     }
 

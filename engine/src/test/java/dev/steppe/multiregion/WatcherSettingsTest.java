@@ -28,7 +28,7 @@ final class WatcherSettingsTest {
     void belongsToAWatcherThatTheServiceLoaderFinds() {
         assertTrue(ServiceLoader.load(RolloutWatcherProvider.class).stream()
                 .map(ServiceLoader.Provider::get)
-                .anyMatch(one -> one.name().equals(MultiregionWatcherProvider.NAME)
-                        && one.spiVersion() == RolloutWatcherProvider.SPI_VERSION));
+                .anyMatch(provider -> provider.name().equals(MultiregionWatcherProvider.NAME)
+                        && provider.spiVersion() == RolloutWatcherProvider.SPI_VERSION));
     }
 }

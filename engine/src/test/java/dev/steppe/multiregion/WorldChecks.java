@@ -157,8 +157,8 @@ final class WorldChecks {
 
     private void parallel(RolloutMembership membership) {
         int runningCount = 0;
-        for (WorldRegion one : regions) {
-            Deployment part = one.part(membership.rolloutId());
+        for (WorldRegion region : regions) {
+            Deployment part = region.part(membership.rolloutId());
             boolean isRollingOut = part != null
                     && (part.status() == DeploymentStatus.RUNNING || part.status() == DeploymentStatus.PAUSED);
             if (isRollingOut) {
@@ -188,9 +188,9 @@ final class WorldChecks {
 
     private void oneAtATime(WorldRegion region, StateView after) {
         long activeCount = after.deploymentsOfJob(WorldJobs.APP).stream()
-                .filter(one -> one.membership() != null
-                        && !one.status().isTerminal()
-                        && one.status() != DeploymentStatus.PENDING)
+                .filter(deployment -> deployment.membership() != null
+                        && !deployment.status().isTerminal()
+                        && deployment.status() != DeploymentStatus.PENDING)
                 .count();
         if (activeCount > 1) {
             throw new AssertionError("S10 " + activeCount + " rollouts are active in " + region.name);
@@ -202,9 +202,10 @@ final class WorldChecks {
             return; // The region has no part in the rollout that no longer lists it.
         }
         Deployment part = null;
-        for (Deployment one : before.deploymentsOfJob(move.job())) {
-            if (one.membership() != null && one.membership().rolloutId().equals(move.rolloutId())) {
-                part = one;
+        for (Deployment deployment : before.deploymentsOfJob(move.job())) {
+            if (deployment.membership() != null
+                    && deployment.membership().rolloutId().equals(move.rolloutId())) {
+                part = deployment;
             }
         }
         boolean isStale = part == null

@@ -46,9 +46,9 @@ final class AlteredPlans {
     /** All alterations of {@code plan}; other rows that they name are those of {@code view}. */
     static List<Altered> of(Plan plan, StateView view) {
         AlteredPlans altered = new AlteredPlans(view, plan.job());
-        for (Other one : altered.ofRecord("", plan)) {
-            if (one.value() instanceof Plan other && !other.equals(plan)) {
-                altered.all.add(new Altered(one.change(), other));
+        for (Other alteration : altered.ofRecord("", plan)) {
+            if (alteration.value() instanceof Plan other && !other.equals(plan)) {
+                altered.all.add(new Altered(alteration.change(), other));
             }
         }
         return altered.all;
@@ -61,10 +61,10 @@ final class AlteredPlans {
                 Arrays.stream(members).map(member -> valueOf(member, value)).toArray();
         for (int i = 0; i < members.length; i++) {
             String path = at.isEmpty() ? members[i].getName() : at + "." + members[i].getName();
-            for (Other one : ofValue(path, members[i].getType(), values[i])) {
+            for (Other alteration : ofValue(path, members[i].getType(), values[i])) {
                 Object[] changed = values.clone();
-                changed[i] = one.value();
-                others.add(new Other(one.change(), build(value.getClass(), members, changed)));
+                changed[i] = alteration.value();
+                others.add(new Other(alteration.change(), build(value.getClass(), members, changed)));
             }
         }
         return others;
@@ -102,7 +102,7 @@ final class AlteredPlans {
         }
         if (value instanceof Enum<?> word) {
             return Arrays.stream(word.getDeclaringClass().getEnumConstants())
-                    .map(one -> new Other(path + " " + one, one))
+                    .map(constant -> new Other(path + " " + constant, constant))
                     .toList();
         }
         throw new AssertionError("no way to alter " + path + ": " + value);
@@ -113,10 +113,10 @@ final class AlteredPlans {
         for (int i = 0; i < rows.size(); i++) {
             Object row = rows.get(i);
             List<Other> ofRow = ofValue(path, row.getClass(), row);
-            for (Other one : ofRow) {
+            for (Other alteration : ofRow) {
                 List<Object> changed = new ArrayList<>(rows);
-                changed.set(i, one.value());
-                others.add(new Other(one.change(), changed));
+                changed.set(i, alteration.value());
+                others.add(new Other(alteration.change(), changed));
             }
             List<Object> fewer = new ArrayList<>(rows);
             fewer.remove(i);
@@ -164,15 +164,15 @@ final class AlteredPlans {
         }
         Set<AllocationId> live = new LinkedHashSet<>();
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
-            for (Allocation one : view.liveAllocationsOn(ordinal)) {
-                boolean isForeign = !one.slot().job().equals(job);
-                others.add(new Other(path + (isForeign ? " foreign" : " sibling"), one.id()));
-                live.add(one.id());
+            for (Allocation constant : view.liveAllocationsOn(ordinal)) {
+                boolean isForeign = !constant.slot().job().equals(job);
+                others.add(new Other(path + (isForeign ? " foreign" : " sibling"), constant.id()));
+                live.add(constant.id());
             }
         }
-        for (Allocation one : view.allocationsOfJob(job)) {
-            if (!live.contains(one.id())) {
-                others.add(new Other(path + " ended", one.id()));
+        for (Allocation constant : view.allocationsOfJob(job)) {
+            if (!live.contains(constant.id())) {
+                others.add(new Other(path + " ended", constant.id()));
             }
         }
         return others;

@@ -39,36 +39,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No answer depends on what was collected. Regions live through their own logs; before each answer, a copy of the
+ * No response depends on what was collected. Regions live through their own logs; before each response, a copy of the
  * region loses every row that may go, however young it is, and has to give the same one.
  */
 final class CollectionSilenceTest {
     private static final int STEPS = 50;
 
-    private long answerCount;
+    private long responseCount;
     private long removedCount;
 
     @Test
     @Tag("campaign")
-    void changesNoAnswerOfAPlanner() throws OperatingFault {
+    void changesNoResponseOfAPlanner() throws OperatingFault {
         run(600, 80);
     }
 
     @Test
     @Tag("extended")
-    void changesNoAnswerInTenThousandRegions() throws OperatingFault {
+    void changesNoResponseInTenThousandRegions() throws OperatingFault {
         run(1_000_000, 10_000);
     }
 
     /** Found by the extended test: canaries that ended while their deployment went on. */
     @Test
-    void changesNoAnswerWhereCanariesEnded() throws OperatingFault {
+    void changesNoResponseWhereCanariesEnded() throws OperatingFault {
         live(1_000_770);
     }
 
     /** Found by the extended test: a version whose only allocations ended, and were replaced by such as were lost. */
     @Test
-    void changesNoAnswerWhereAVersionLeftNoDeployment() throws OperatingFault {
+    void changesNoResponseWhereAVersionLeftNoDeployment() throws OperatingFault {
         live(1_006_426);
     }
 
@@ -160,7 +160,7 @@ final class CollectionSilenceTest {
         for (int i = 0; i < count; i++) {
             live(firstSeed + i);
         }
-        assertTrue(answerCount > 10L * count, "answers " + answerCount);
+        assertTrue(responseCount > 10L * count, "answers " + responseCount);
         assertTrue(removedCount > 10L * count, "removed rows " + removedCount);
     }
 
@@ -176,7 +176,7 @@ final class CollectionSilenceTest {
             removedCount += rowCount(view) - rowCount(rest);
             PlanAttempt attempt = new Planner(PlannerConfig.DEFAULT).attempt(evaluation, view);
             assertEquals(said(attempt, rest), fresh(evaluation, rest), "seed " + seed + " step " + step);
-            answerCount++;
+            responseCount++;
             Plan plan = attempt.plan();
             if (plan != null) {
                 queue.commit(plan, region::apply);
@@ -196,7 +196,7 @@ final class CollectionSilenceTest {
         return said(new Planner(PlannerConfig.DEFAULT).attempt(evaluation, view), view);
     }
 
-    /** What the answer says of anything but rows that are not in {@code rest}: those it may still call lost. */
+    /** What the response says of anything but rows that are not in {@code rest}: those it may still call lost. */
     private static List<Object> said(PlanAttempt attempt, StateView rest) {
         Plan plan = attempt.plan();
         if (plan == null) {
@@ -212,7 +212,7 @@ final class CollectionSilenceTest {
                 plan.marks(),
                 plan.evictions(),
                 plan.followUps());
-        boolean isNone = effect.stream().allMatch(one -> one.equals(List.of()) || one.equals(DeploymentChange.NONE));
+        boolean isNone = effect.stream().allMatch(part -> part.equals(List.of()) || part.equals(DeploymentChange.NONE));
         return isNone
                 ? List.of(attempt.conclusion(), attempt.failures())
                 : List.of(plan.basis(), effect, attempt.conclusion(), attempt.failures());

@@ -92,12 +92,12 @@ final class PlansHoldTest {
                         .check(attempt, view.job(evaluation.job()));
                 if (plan != null) {
                     plans++;
-                    PlanAnswer answer = queue.commit(plan, region::apply);
-                    if (!(answer instanceof PlanAnswer.Committed)) {
+                    PlanAnswer response = queue.commit(plan, region::apply);
+                    if (!(response instanceof PlanAnswer.Committed)) {
                         String kind = view.job(plan.job()) == null
                                 ? "purged"
                                 : view.job(plan.job()).spec().type().text();
-                        note(trouble, kind + ": " + answer, seed * 1000 + step);
+                        note(trouble, kind + ": " + response, seed * 1000 + step);
                     }
                 }
                 region.apply(new Command.ConcludeEvaluations(

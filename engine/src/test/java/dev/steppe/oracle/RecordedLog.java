@@ -100,7 +100,7 @@ final class RecordedLog {
         return new Entry(bytes, nowMs, inShort(outcome), fsm.stateHash());
     }
 
-    /** Sentences may be worded anew; whether something was refused, and how much of it, may not change. */
+    /** Messages may be worded anew; whether something was refused, and how much of it, may not change. */
     private static String inShort(CommandOutcome outcome) {
         if (outcome instanceof CommandOutcome.Refused refused) {
             return "refused " + refused.code();
@@ -108,11 +108,11 @@ final class RecordedLog {
         if (outcome instanceof CommandOutcome.PlansJudged judged) {
             StringBuilder plans = new StringBuilder("plans");
             judged.plans()
-                    .forEach(one -> plans.append(' ')
-                            .append(one.placedCount())
+                    .forEach(plan -> plans.append(' ')
+                            .append(plan.placedCount())
                             .append('+')
-                            .append(one.refusedCount())
-                            .append(one.refusal().isEmpty() ? "" : "!"));
+                            .append(plan.refusedCount())
+                            .append(plan.refusal().isEmpty() ? "" : "!"));
             return plans.toString();
         }
         return outcome.toString();
@@ -124,10 +124,10 @@ final class RecordedLog {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         out.writeInt(region.log().size());
         long index = 0;
-        for (RegionHistory.Entry one : region.log()) {
-            byte[] bytes = new byte[codec.encode(one.command(), buffer, 0)];
+        for (RegionHistory.Entry logged : region.log()) {
+            byte[] bytes = new byte[codec.encode(logged.command(), buffer, 0)];
             buffer.getBytes(0, bytes);
-            Entry entry = replayed(fsm, ++index, new UnsafeBuffer(bytes), one.nowMs());
+            Entry entry = replayed(fsm, ++index, new UnsafeBuffer(bytes), logged.nowMs());
             out.writeInt(bytes.length);
             out.write(bytes);
             out.writeLong(entry.nowMs());
@@ -208,20 +208,20 @@ final class RecordedLog {
     /** The same plan with its places on any nodes, whatever these have. */
     private static Plan elsewhere(Plan plan, RegionHistory region, SplittableRandom random) {
         List<Plan.Place> places = new ArrayList<>();
-        for (Plan.Place one : plan.places()) {
+        for (Plan.Place place : plan.places()) {
             NodeRow node = region.view().nodeAt(random.nextInt(region.view().nodeCount()));
             places.add(new Plan.Place(
-                    one.group(),
-                    one.ordinal(),
+                    place.group(),
+                    place.ordinal(),
                     node.node().id(),
                     node.specIndex(),
-                    one.jobVersion(),
-                    one.inDeployment(),
-                    one.previous(),
-                    one.score(),
-                    one.held(),
-                    one.canary(),
-                    one.rescheduled()));
+                    place.jobVersion(),
+                    place.inDeployment(),
+                    place.previous(),
+                    place.score(),
+                    place.held(),
+                    place.canary(),
+                    place.rescheduled()));
         }
         return new Plan(
                 plan.evalId(),

@@ -128,12 +128,12 @@ final class RegionHistory {
         } else if (dice < 94) {
             deploy(view.deploymentsOfJob(key));
         } else if (dice < 97) {
-            Volume one = volumes.volume(NODE_COUNT);
+            Volume volume = volumes.volume(NODE_COUNT);
             boolean isDropped = random.nextInt(4) == 0;
             apply(
                     isDropped
-                            ? new Command.DropVolume(one.namespace(), one.id())
-                            : new Command.PutVolume(VolumeDraw.claimed(one, view.allocationsOfJob(key))));
+                            ? new Command.DropVolume(volume.namespace(), volume.id())
+                            : new Command.PutVolume(VolumeDraw.claimed(volume, view.allocationsOfJob(key))));
         } else {
             configure();
             keep("key/" + random.nextInt(40));
@@ -185,10 +185,10 @@ final class RegionHistory {
     }
 
     private void report(List<Allocation> rows) {
-        for (Allocation one : rows) {
-            NodeRow node = view.node(one.nodeId());
+        for (Allocation allocation : rows) {
+            NodeRow node = view.node(allocation.nodeId());
             boolean isHeard = node != null && node.status() == NodeStatus.READY;
-            if (!isHeard || one.status().client().isTerminal() || random.nextInt(3) == 0) {
+            if (!isHeard || allocation.status().client().isTerminal() || random.nextInt(3) == 0) {
                 continue;
             }
             int dice = random.nextInt(12);
@@ -200,7 +200,8 @@ final class RegionHistory {
                     client == ClientStatus.COMPLETE && random.nextInt(4) > 0,
                     nowMs / 2);
             apply(new Command.ReportAllocations(
-                    one.nodeId(), List.of(new Command.ReportAllocations.Report(one.id(), client, health, tasks))));
+                    allocation.nodeId(),
+                    List.of(new Command.ReportAllocations.Report(allocation.id(), client, health, tasks))));
         }
     }
 
@@ -223,9 +224,9 @@ final class RegionHistory {
 
     private void mark(List<Allocation> rows) {
         List<AllocationId> some = new ArrayList<>();
-        for (Allocation one : rows) {
+        for (Allocation allocation : rows) {
             if (random.nextInt(3) == 0) {
-                some.add(one.id());
+                some.add(allocation.id());
             }
         }
         if (!some.isEmpty()) {
@@ -251,10 +252,10 @@ final class RegionHistory {
     /** An evaluation that is due, oldest first or any; one is asked for if there is none. */
     Evaluation due() {
         List<Evaluation> due = new ArrayList<>();
-        view.forEachOpenEvaluation(one -> {
-            boolean isAsked = one.status() == Evaluation.Status.PENDING || random.nextInt(8) == 0;
-            if (isAsked && one.waitUntilMs() <= nowMs) {
-                due.add(one);
+        view.forEachOpenEvaluation(evaluation -> {
+            boolean isRequested = evaluation.status() == Evaluation.Status.PENDING || random.nextInt(8) == 0;
+            if (isRequested && evaluation.waitUntilMs() <= nowMs) {
+                due.add(evaluation);
             }
         });
         if (!due.isEmpty()) {

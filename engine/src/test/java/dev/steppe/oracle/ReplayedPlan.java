@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a planner's answer row by row and holds each against {@link SlowSearch}: the node could take it, no node
+ * Follows a planner's response row by row and holds each against {@link SlowSearch}: the node could take it, no node
  * would have been better, and where a group found none, no node had capacity, for the reasons that are told.
  */
 final class ReplayedPlan {
@@ -56,13 +56,13 @@ final class ReplayedPlan {
         live.addAll(met);
         StateContent rows = view.content();
         for (int i = rows.allocationFrom(0); i != StateContent.NONE; i = rows.allocationFrom(i + 1)) {
-            Allocation one = rows.allocationAt(i);
-            boolean isHeard = one.status().client() == Allocation.ClientStatus.RUNNING
-                    || one.status().client() == Allocation.ClientStatus.UNKNOWN
-                    || (one.status().client() == Allocation.ClientStatus.PENDING
-                            && !one.history().tasks().equals(History.Tasks.UNHEARD));
-            if (one.status().desired() != Allocation.DesiredStatus.RUN && isHeard) {
-                ending.add(one);
+            Allocation allocation = rows.allocationAt(i);
+            boolean isHeard = allocation.status().client() == Allocation.ClientStatus.RUNNING
+                    || allocation.status().client() == Allocation.ClientStatus.UNKNOWN
+                    || (allocation.status().client() == Allocation.ClientStatus.PENDING
+                            && !allocation.history().tasks().equals(History.Tasks.UNHEARD));
+            if (allocation.status().desired() != Allocation.DesiredStatus.RUN && isHeard) {
+                ending.add(allocation);
             }
         }
     }
@@ -93,7 +93,7 @@ final class ReplayedPlan {
     }
 
     private void free(AllocationId id) {
-        live.removeIf(one -> one.id().equals(id));
+        live.removeIf(allocation -> allocation.id().equals(id));
     }
 
     private void place(Plan plan, int row) {
@@ -120,7 +120,9 @@ final class ReplayedPlan {
             if (isAnywhere && search.best() != Double.NEGATIVE_INFINITY) {
                 complaints.accept("evicts, though a node has capacity");
             }
-            plan.evictions().stream().filter(one -> one.place() == row).forEach(one -> free(one.id()));
+            plan.evictions().stream()
+                    .filter(eviction -> eviction.place() == row)
+                    .forEach(eviction -> free(eviction.id()));
             search = search(version, group, place, live, previous);
         }
         String reason = search.isCandidate(node) ? search.reason(node.node()) : "is no candidate";
@@ -186,7 +188,7 @@ final class ReplayedPlan {
             if (previous.status().client() == Allocation.ClientStatus.FAILED) {
                 penalised.add(previous.nodeId());
             }
-            previous.history().tracker().attempts().forEach(one -> penalised.add(one.previousNodeId()));
+            previous.history().tracker().attempts().forEach(attempt -> penalised.add(attempt.previousNodeId()));
         }
         return new SlowSearch(
                 version,
@@ -229,9 +231,9 @@ final class ReplayedPlan {
         }
         List<JobVersion> versions = new ArrayList<>();
         for (long number = job.version(); number >= 0; number--) {
-            JobVersion one = view.jobVersion(job.key(), number);
-            if (one != null && one.spec().group(failure.group()).isPresent()) {
-                versions.add(one);
+            JobVersion version = view.jobVersion(job.key(), number);
+            if (version != null && version.spec().group(failure.group()).isPresent()) {
+                versions.add(version);
             }
         }
         for (JobVersion version : versions) {
@@ -279,16 +281,16 @@ final class ReplayedPlan {
             Set<String> reasons = new TreeSet<>();
             for (List<Allocation> stage : stages) {
                 List<Allocation> others = new ArrayList<>(stage);
-                boolean isRunning =
-                        others.removeIf(one -> one.nodeId().equals(node.node().id())
-                                && one.slot().job().equals(job.key())
-                                && one.slot().group().equals(group.name()));
+                boolean isRunning = others.removeIf(
+                        allocation -> allocation.nodeId().equals(node.node().id())
+                                && allocation.slot().job().equals(job.key())
+                                && allocation.slot().group().equals(group.name()));
                 reasons.add(said(search(job, group, 0, stage, null, false), node));
                 reasons.add(said(search(job, group, 0, others, null, false), node));
                 reasons.addAll(isRunning || hasRun(job, group, node) ? List.of("") : List.of());
             }
             // What an earlier group of the plan had there may have ruled it out, and be gone by now.
-            boolean isInTheWay = reasons.stream().anyMatch(one -> one.startsWith("CSI"));
+            boolean isInTheWay = reasons.stream().anyMatch(reason -> reason.startsWith("CSI"));
             reasons.addAll(isInTheWay && reasons.size() > 1 ? List.of("") : List.of());
             said.add(reasons);
         }
@@ -302,8 +304,9 @@ final class ReplayedPlan {
         return job.spec().type() == JobType.SYSBATCH
                 && view.allocationsOfJob(job.key()).stream()
                         .filter(Allocation::isTerminal)
-                        .filter(one -> one.slot().group().equals(group.name()))
-                        .anyMatch(one -> one.nodeId().equals(node.node().id()));
+                        .filter(allocation -> allocation.slot().group().equals(group.name()))
+                        .anyMatch(allocation ->
+                                allocation.nodeId().equals(node.node().id()));
     }
 
     private static String said(SlowSearch search, NodeRow node) {

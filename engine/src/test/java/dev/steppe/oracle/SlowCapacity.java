@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node has left beside those that live on it ({@code engine/docs/reference/capacity.md#what-must-fit}), counted anew
- * each time.
+ * What one node has left beside those that live on it ({@code engine/docs/reference/capacity.md#what-must-fit}),
+ * counted anew each time.
  */
 final class SlowCapacity {
     private final Node node;
@@ -37,9 +37,10 @@ final class SlowCapacity {
         this.group = group;
         this.live = live;
         this.keepers = keepers;
-        for (Allocation one : Stream.concat(live.stream(), keepers.stream()).toList()) {
-            one.held().ports().forEach(port -> ports.add(port.address() + " " + port.number()));
-            for (Held.Device device : one.held().devices()) {
+        for (Allocation allocation :
+                Stream.concat(live.stream(), keepers.stream()).toList()) {
+            allocation.held().ports().forEach(port -> ports.add(port.address() + " " + port.number()));
+            for (Held.Device device : allocation.held().devices()) {
                 int share = device.thousandths() == 0 ? 1_000 : device.thousandths();
                 device.instances().forEach(id -> devices.merge(device.group() + "/" + id, share, Integer::sum));
             }
@@ -67,7 +68,9 @@ final class SlowCapacity {
             return "memory";
         }
         int disk = group.diskMb()
-                + live.stream().mapToInt(one -> one.resources().diskMb()).sum();
+                + live.stream()
+                        .mapToInt(allocation -> allocation.resources().diskMb())
+                        .sum();
         return disk > node.capacity().diskMb() ? "disk" : null;
     }
 
@@ -76,13 +79,18 @@ final class SlowCapacity {
         int cores = group.tasks().stream()
                 .mapToInt(task -> task.needs().coreCount())
                 .sum();
-        return live.stream().mapToInt(one -> one.resources().cpuMhz()).sum()
+        return live.stream()
+                        .mapToInt(allocation -> allocation.resources().cpuMhz())
+                        .sum()
                 + phases(true)
                 + (double) cores * node.equipment().cores().coreMhz();
     }
 
     double usedMemory() {
-        return live.stream().mapToInt(one -> one.resources().memoryMb()).sum() + phases(false);
+        return live.stream()
+                        .mapToInt(allocation -> allocation.resources().memoryMb())
+                        .sum()
+                + phases(false);
     }
 
     /** What its devices are liked; not a number if nobody cares. Known once the node has capacity. */
@@ -109,33 +117,33 @@ final class SlowCapacity {
 
     private @Nullable String ports() {
         Set<Integer> own = new HashSet<>();
-        for (NetworkAsk.Port ask : group.needs().network().ports()) {
-            String alias = ask.hostNetwork().isEmpty() ? "default" : ask.hostNetwork();
+        for (NetworkAsk.Port request : group.needs().network().ports()) {
+            String alias = request.hostNetwork().isEmpty() ? "default" : request.hostNetwork();
             boolean isFound = false;
             for (NodeNetwork network : node.equipment().networks()) {
                 for (NodeNetwork.Address address : network.addresses()) {
-                    isFound = isFound || (address.alias().equals(alias) && take(ask, address, own));
+                    isFound = isFound || (address.alias().equals(alias) && take(request, address, own));
                 }
             }
             if (!isFound) {
-                return ask.isStatic()
-                        ? "network: reserved port collision " + ask.label() + "=" + ask.staticPort()
+                return request.isStatic()
+                        ? "network: reserved port collision " + request.label() + "=" + request.staticPort()
                         : "network: no free dynamic port";
             }
         }
         return null;
     }
 
-    private boolean take(NetworkAsk.Port ask, NodeNetwork.Address address, Set<Integer> own) {
+    private boolean take(NetworkAsk.Port request, NodeNetwork.Address address, Set<Integer> own) {
         Equipment.Ports range = node.equipment().ports();
-        int first = ask.isStatic() ? ask.staticPort() : range.dynamicMin();
-        int last = ask.isStatic() ? ask.staticPort() : range.dynamicMax();
+        int first = request.isStatic() ? request.staticPort() : range.dynamicMin();
+        int last = request.isStatic() ? request.staticPort() : range.dynamicMax();
         for (int number = first; number <= last; number++) {
             boolean isTaken = ports.contains(address.address() + " " + number)
                     || isReserved(range.reserved(), number)
                     || isReserved(address.reserved(), number)
-                    || (!ask.isStatic() && own.contains(number));
-            if (!isTaken || (ask.isStatic() && ask.ignoreCollision())) {
+                    || (!request.isStatic() && own.contains(number));
+            if (!isTaken || (request.isStatic() && request.ignoreCollision())) {
                 ports.add(address.address() + " " + number);
                 own.add(number);
                 return true;
@@ -150,21 +158,21 @@ final class SlowCapacity {
 
     /** Devices, then cores. */
     private @Nullable String devices() {
-        List<DeviceAsk> asks = group.tasks().stream()
+        List<DeviceAsk> requests = group.tasks().stream()
                 .flatMap(task -> task.needs().devices().stream())
                 .toList();
-        SlowMatching matching = new SlowMatching(node.equipment().devices(), devices, asks);
+        SlowMatching matching = new SlowMatching(node.equipment().devices(), devices, requests);
         if (!matching.isFound()) {
             return "devices: no devices match request";
         }
-        double weights = asks.stream()
-                .flatMap(ask -> ask.affinities().stream())
-                .mapToInt(one -> Math.abs(one.weight()))
+        double weights = requests.stream()
+                .flatMap(request -> request.affinities().stream())
+                .mapToInt(affinity -> Math.abs(affinity.weight()))
                 .sum();
         deviceScore = weights == 0 ? Double.NaN : matching.liked() / weights;
         Set<Integer> cores = new HashSet<>(node.equipment().cores().ids());
-        live.forEach(one -> cores.removeAll(one.held().cores()));
-        keepers.forEach(one -> cores.removeAll(one.held().cores()));
+        live.forEach(allocation -> cores.removeAll(allocation.held().cores()));
+        keepers.forEach(allocation -> cores.removeAll(allocation.held().cores()));
         int coreCount = group.tasks().stream()
                 .mapToInt(task -> task.needs().coreCount())
                 .sum();

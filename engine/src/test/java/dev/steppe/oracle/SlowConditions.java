@@ -108,8 +108,8 @@ final class SlowConditions {
 
     private static List<Integer> segments(String version) {
         List<Integer> segments = new ArrayList<>();
-        for (String one : version.split("\\.", -1)) {
-            segments.add(Integer.parseInt(one));
+        for (String segment : version.split("\\.", -1)) {
+            segments.add(Integer.parseInt(segment));
         }
         return segments;
     }

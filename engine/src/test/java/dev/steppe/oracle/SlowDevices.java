@@ -11,7 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Which devices are what a task asks for, and how much it likes them ({@code engine/docs/reference/feasibility.md#devices}). */
+/**
+ * Which devices are what a task requests, and how much it likes them
+ * ({@code engine/docs/reference/feasibility.md#devices}).
+ */
 final class SlowDevices {
     private static final String IDS = "${device.ids}";
     private static final Pattern AMOUNT = Pattern.compile("([0-9]+) ?([A-Za-z]*)");
@@ -20,24 +23,24 @@ final class SlowDevices {
     private SlowDevices() {}
 
     /** Whether the group is called so, and meets all conditions. */
-    static boolean isAsked(DeviceGroup group, DeviceAsk ask) {
+    static boolean isRequested(DeviceGroup group, DeviceAsk request) {
         return List.of(group.type(), group.vendor() + "/" + group.type(), group.id())
-                        .contains(ask.name())
-                && ask.constraints().stream().allMatch(one -> holds(one, group));
+                        .contains(request.name())
+                && request.constraints().stream().allMatch(constraint -> holds(constraint, group));
     }
 
     /** Whether it may be this one of them. */
-    static boolean isAllowed(DeviceGroup.Instance instance, DeviceAsk ask) {
+    static boolean isAllowed(DeviceGroup.Instance instance, DeviceAsk request) {
         return instance.healthy()
-                && ask.constraints().stream()
-                        .filter(one -> one.left().equals(IDS))
-                        .allMatch(one -> items(one.right()).contains(instance.id()));
+                && request.constraints().stream()
+                        .filter(constraint -> constraint.left().equals(IDS))
+                        .allMatch(constraint -> items(constraint.right()).contains(instance.id()));
     }
 
-    static int liked(DeviceGroup group, DeviceAsk ask) {
-        return ask.affinities().stream()
-                .filter(one -> holds(one.condition(), group))
-                .mapToInt(one -> one.weight())
+    static int liked(DeviceGroup group, DeviceAsk request) {
+        return request.affinities().stream()
+                .filter(affinity -> holds(affinity.condition(), group))
+                .mapToInt(affinity -> affinity.weight())
                 .sum();
     }
 
@@ -59,16 +62,16 @@ final class SlowDevices {
     }
 
     private static boolean compare(Operator operator, String left, String right) {
-        Matcher one = AMOUNT.matcher(left);
-        Matcher other = AMOUNT.matcher(right);
-        if (!one.matches() || !other.matches()) {
+        Matcher first = AMOUNT.matcher(left);
+        Matcher second = AMOUNT.matcher(right);
+        if (!first.matches() || !second.matches()) {
             boolean isSame = left.equals(right);
             return operator == Operator.EQUAL ? isSame : operator == Operator.NOT_EQUAL && !isSame;
         }
-        if (one.group(2).isEmpty() != other.group(2).isEmpty()) {
+        if (first.group(2).isEmpty() != second.group(2).isEmpty()) {
             return false; // so many, and so many bytes
         }
-        int order = Double.compare(amount(one), amount(other));
+        int order = Double.compare(amount(first), amount(second));
         return switch (operator) {
             case EQUAL -> order == 0;
             case NOT_EQUAL -> order != 0;

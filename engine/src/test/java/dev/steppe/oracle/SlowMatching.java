@@ -11,7 +11,7 @@ import java.util.Map;
 final class SlowMatching {
     private final List<DeviceGroup> groups;
     private final Map<String, Integer> taken;
-    private final List<DeviceAsk> asks;
+    private final List<DeviceAsk> requests;
     private final List<Way> ways = new ArrayList<>();
 
     /** Fewest models first, then what is liked. */
@@ -20,10 +20,10 @@ final class SlowMatching {
     }
 
     /** {@code taken} are thousandths, by group and instance. */
-    SlowMatching(List<DeviceGroup> groups, Map<String, Integer> taken, List<DeviceAsk> asks) {
+    SlowMatching(List<DeviceGroup> groups, Map<String, Integer> taken, List<DeviceAsk> requests) {
         this.groups = groups;
         this.taken = taken;
-        this.asks = asks;
+        this.requests = requests;
         meet(0, 0, 0);
     }
 
@@ -37,31 +37,33 @@ final class SlowMatching {
     }
 
     private void meet(int next, int models, int liked) {
-        if (next == asks.size()) {
+        if (next == requests.size()) {
             ways.add(new Way(models, liked));
             return;
         }
-        DeviceAsk ask = asks.get(next);
+        DeviceAsk request = requests.get(next);
         List<String> free = new ArrayList<>();
         for (int i = 0; i < groups.size(); i++) {
-            for (DeviceGroup.Instance one : groups.get(i).instances()) {
-                String id = groups.get(i).id() + "/" + one.id();
-                int share = ask.thousandths() == 0 ? 1_000 : ask.thousandths();
+            for (DeviceGroup.Instance instance : groups.get(i).instances()) {
+                String id = groups.get(i).id() + "/" + instance.id();
+                int share = request.thousandths() == 0 ? 1_000 : request.thousandths();
                 boolean isFree = taken.getOrDefault(id, 0) + share <= 1_000;
-                if (isFree && SlowDevices.isAsked(groups.get(i), ask) && SlowDevices.isAllowed(one, ask)) {
+                if (isFree
+                        && SlowDevices.isRequested(groups.get(i), request)
+                        && SlowDevices.isAllowed(instance, request)) {
                     free.add(id);
                 }
             }
         }
         for (int set = 0; set < 1 << free.size(); set++) {
-            if (Integer.bitCount(set) == Math.max(1, ask.count())) {
-                give(set, free, ask, next, models, liked);
+            if (Integer.bitCount(set) == Math.max(1, request.count())) {
+                give(set, free, request, next, models, liked);
             }
         }
     }
 
-    private void give(int set, List<String> free, DeviceAsk ask, int next, int models, int liked) {
-        int share = ask.thousandths() == 0 ? 1_000 : ask.thousandths();
+    private void give(int set, List<String> free, DeviceAsk request, int next, int models, int liked) {
+        int share = request.thousandths() == 0 ? 1_000 : request.thousandths();
         int least = Integer.MAX_VALUE;
         int count = 0;
         for (DeviceGroup group : groups) {
@@ -70,7 +72,7 @@ final class SlowMatching {
                 isUsed |= (set >> i & 1) == 1 && free.get(i).startsWith(group.id() + "/");
             }
             count += isUsed ? 1 : 0;
-            least = isUsed ? Math.min(least, SlowDevices.liked(group, ask)) : least;
+            least = isUsed ? Math.min(least, SlowDevices.liked(group, request)) : least;
         }
         for (int i = 0; i < free.size(); i++) {
             taken.merge(free.get(i), (set >> i & 1) * share, Integer::sum);

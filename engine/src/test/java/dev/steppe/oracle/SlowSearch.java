@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which nodes could take one more allocation of a group, why the others could not, and how good they are: the words of
- * {@code engine/docs/start/concepts.md#how-steppe-schedules} as loops over everything, in floating point. Reads the model's
- * records and nothing else.
+ * {@code engine/docs/start/concepts.md#how-steppe-schedules} as loops over everything, in floating point. Reads the
+ * model's records and nothing else.
  *
  * <p>Where the observed behaviour depends on the order of a map (marked [Q] there), the rule after "ours" holds; the
  * lowest boost of a spread is that of all its values.
@@ -60,10 +60,11 @@ record SlowSearch(
          */
         List<Allocation> keepers(Node node) {
             List<Allocation> keepers = new ArrayList<>(ending);
-            keepers.removeIf(one -> !one.nodeId().equals(node.id()));
+            keepers.removeIf(allocation -> !allocation.nodeId().equals(node.id()));
             for (Allocation gone : keepers.isEmpty() ? List.<Allocation>of() : met) {
                 if (gone.nodeId().equals(node.id()) && !live.contains(gone)) {
-                    keepers.removeIf(one -> one.id().equals(gone.previous()) || !disjoint(parts(one), parts(gone)));
+                    keepers.removeIf(allocation ->
+                            allocation.id().equals(gone.previous()) || !disjoint(parts(allocation), parts(gone)));
                 }
             }
             return keepers;
@@ -73,11 +74,14 @@ record SlowSearch(
             return some.stream().noneMatch(others::contains);
         }
 
-        private static Set<String> parts(Allocation one) {
+        private static Set<String> parts(Allocation allocation) {
             Set<String> parts = new HashSet<>();
-            one.held().ports().forEach(port -> parts.add(port.address() + ":" + port.number()));
-            one.held().cores().forEach(core -> parts.add("core " + core));
-            one.held().devices().forEach(device -> device.instances().forEach(id -> parts.add(device.group() + id)));
+            allocation.held().ports().forEach(port -> parts.add(port.address() + ":" + port.number()));
+            allocation.held().cores().forEach(core -> parts.add("core " + core));
+            allocation
+                    .held()
+                    .devices()
+                    .forEach(device -> device.instances().forEach(id -> parts.add(device.group() + id)));
             return parts;
         }
     }
@@ -112,8 +116,9 @@ record SlowSearch(
 
     private static @Nullable String unmet(List<Constraint> conditions, Node node) {
         return conditions.stream()
-                .filter(one -> !SlowConditions.holds(one, node))
-                .map(one -> one.left() + " " + one.operator().text() + " " + one.right())
+                .filter(constraint -> !SlowConditions.holds(constraint, node))
+                .map(constraint ->
+                        constraint.left() + " " + constraint.operator().text() + " " + constraint.right())
                 .findFirst()
                 .orElse(null);
     }
@@ -124,24 +129,24 @@ record SlowSearch(
     }
 
     private boolean hasDevices(Node node) {
-        List<DeviceAsk> asks = group.tasks().stream()
+        List<DeviceAsk> requests = group.tasks().stream()
                 .flatMap(task -> task.needs().devices().stream())
                 .toList();
-        return new SlowMatching(node.equipment().devices(), new HashMap<>(), asks).isFound();
+        return new SlowMatching(node.equipment().devices(), new HashMap<>(), requests).isFound();
     }
 
     private @Nullable String network(Node node) {
-        NetworkAsk ask = group.needs().network();
-        String mode = ask.mode().isEmpty() ? "host" : ask.mode();
+        NetworkAsk request = group.needs().network();
+        String mode = request.mode().isEmpty() ? "host" : request.mode();
         List<NodeNetwork> networks = node.equipment().networks();
-        if (networks.stream().noneMatch(one -> one.mode().equals(mode))) {
+        if (networks.stream().noneMatch(network -> network.mode().equals(mode))) {
             return "missing network";
         }
-        for (NetworkAsk.Port port : ask.ports()) {
+        for (NetworkAsk.Port port : request.ports()) {
             boolean isKnown = port.hostNetwork().isEmpty()
                     || networks.stream()
-                            .flatMap(one -> one.addresses().stream())
-                            .anyMatch(one -> one.alias().equals(port.hostNetwork()));
+                            .flatMap(network -> network.addresses().stream())
+                            .anyMatch(address -> address.alias().equals(port.hostNetwork()));
             if (!isKnown) {
                 return "missing host network " + port.hostNetwork() + " for port " + port.label();
             }
@@ -154,11 +159,11 @@ record SlowSearch(
         for (Operator operator : List.of(Operator.DISTINCT_HOSTS, Operator.DISTINCT_PROPERTY)) {
             List<Allocation> ofGroup = ofGroup(scene.live());
             boolean isKept = version.spec().constraints().stream()
-                            .filter(one -> one.operator() == operator)
-                            .allMatch(one -> isApart(one, node, ofJob()))
+                            .filter(constraint -> constraint.operator() == operator)
+                            .allMatch(constraint -> isApart(constraint, node, ofJob()))
                     && group.constraints().stream()
-                            .filter(one -> one.operator() == operator)
-                            .allMatch(one -> isApart(one, node, ofGroup));
+                            .filter(constraint -> constraint.operator() == operator)
+                            .allMatch(constraint -> isApart(constraint, node, ofGroup));
             if (!isKept) {
                 return operator.text();
             }
@@ -178,9 +183,9 @@ record SlowSearch(
         return value != null && used < allowed;
     }
 
-    private @Nullable String valueWhere(Allocation one, String attribute) {
+    private @Nullable String valueWhere(Allocation allocation, String attribute) {
         for (NodeRow row : scene.nodes()) {
-            if (row.node().id().equals(one.nodeId())) {
+            if (row.node().id().equals(allocation.nodeId())) {
                 return SlowConditions.value(attribute, row.node());
             }
         }
@@ -189,14 +194,14 @@ record SlowSearch(
 
     private List<Allocation> ofJob() {
         return scene.live().stream()
-                .filter(one -> one.slot().job().equals(version.key()))
+                .filter(allocation -> allocation.slot().job().equals(version.key()))
                 .toList();
     }
 
     private List<Allocation> ofGroup(List<Allocation> all) {
         return all.stream()
-                .filter(one -> one.slot().job().equals(version.key()))
-                .filter(one -> one.slot().group().equals(group.name()))
+                .filter(allocation -> allocation.slot().job().equals(version.key()))
+                .filter(allocation -> allocation.slot().group().equals(group.name()))
                 .toList();
     }
 
@@ -206,7 +211,7 @@ record SlowSearch(
 
     private SlowCapacity space(Node node, List<Allocation> keepers) {
         List<Allocation> live = scene.live().stream()
-                .filter(one -> one.nodeId().equals(node.id()))
+                .filter(allocation -> allocation.nodeId().equals(node.id()))
                 .toList();
         return new SlowCapacity(node, group, live, keepers);
     }
@@ -267,12 +272,12 @@ record SlowSearch(
         if (!version.spec().type().isOnEveryNode()) {
             addPreferences(node, terms);
         }
-        return terms.stream().mapToDouble(one -> one).average().orElseThrow();
+        return terms.stream().mapToDouble(term -> term).average().orElseThrow();
     }
 
     private void addPreferences(Node node, List<Double> terms) {
         long there = ofGroup(scene.live()).stream()
-                .filter(one -> one.nodeId().equals(node.id()))
+                .filter(allocation -> allocation.nodeId().equals(node.id()))
                 .count();
         if (there > 0) {
             terms.add(-(there + 1.0) / Math.max(1, group.count()));
@@ -284,10 +289,11 @@ record SlowSearch(
         affinities.addAll(group.preferences().affinities());
         group.tasks().forEach(task -> affinities.addAll(task.affinities()));
         if (!affinities.isEmpty()) {
-            double sum =
-                    affinities.stream().mapToInt(one -> Math.abs(one.weight())).sum();
+            double sum = affinities.stream()
+                    .mapToInt(affinity -> Math.abs(affinity.weight()))
+                    .sum();
             double matched = affinities.stream()
-                    .filter(one -> SlowConditions.holds(one.condition(), node))
+                    .filter(affinity -> SlowConditions.holds(affinity.condition(), node))
                     .mapToInt(Affinity::weight)
                     .sum();
             terms.add(matched / sum);
@@ -300,16 +306,18 @@ record SlowSearch(
 
     private double spread(Node node) {
         Map<String, Spread> spreads = new LinkedHashMap<>();
-        group.preferences().spreads().forEach(one -> spreads.put(one.attribute(), one));
-        version.spec().preferences().spreads().forEach(one -> spreads.put(one.attribute(), one));
+        group.preferences().spreads().forEach(spread -> spreads.put(spread.attribute(), spread));
+        version.spec().preferences().spreads().forEach(spread -> spreads.put(spread.attribute(), spread));
         double weights = spreads.values().stream().mapToInt(Spread::weight).sum();
         double sum = 0;
-        for (Spread one : spreads.values()) {
-            String value = SlowConditions.value(one.attribute(), node);
+        for (Spread spread : spreads.values()) {
+            String value = SlowConditions.value(spread.attribute(), node);
             if (value == null) {
                 sum -= 1;
             } else {
-                sum += one.shares().isEmpty() ? even(one, value) : targeted(one, value, one.weight() / weights);
+                sum += spread.shares().isEmpty()
+                        ? even(spread, value)
+                        : targeted(spread, value, spread.weight() / weights);
             }
         }
         return sum;
@@ -318,11 +326,11 @@ record SlowSearch(
     /** Canaries are spread among those of their version, all others among those that are no canaries. */
     private List<Allocation> ofSpread(List<Allocation> all) {
         return ofGroup(all).stream()
-                .filter(one -> canary
-                        ? one.origin().jobVersion() == version.version()
-                                && one.origin().jobCreateIndex()
+                .filter(allocation -> canary
+                        ? allocation.origin().jobVersion() == version.version()
+                                && allocation.origin().jobCreateIndex()
                                         == version.indexes().createIndex()
-                        : !one.origin().canary())
+                        : !allocation.origin().canary())
                 .toList();
     }
 
@@ -338,8 +346,8 @@ record SlowSearch(
             desired.put("*", count - wanted);
         }
         Map<String, Integer> used = new HashMap<>();
-        for (Allocation one : ofSpread(scene.live())) {
-            String theirs = valueWhere(one, spread.attribute());
+        for (Allocation allocation : ofSpread(scene.live())) {
+            String theirs = valueWhere(allocation, spread.attribute());
             if (theirs != null) {
                 used.merge(desired.containsKey(theirs) ? theirs : "*", 1, Integer::sum);
             }
@@ -350,23 +358,23 @@ record SlowSearch(
             return -1;
         }
         double lowest = -1;
-        for (Map.Entry<String, Double> one : desired.entrySet()) {
-            double boost = (one.getValue() - used.getOrDefault(one.getKey(), 0) - 1) / one.getValue() * weight;
-            lowest = one.getValue() > 0 ? Math.min(lowest, boost) : lowest;
+        for (Map.Entry<String, Double> entry : desired.entrySet()) {
+            double boost = (entry.getValue() - used.getOrDefault(entry.getKey(), 0) - 1) / entry.getValue() * weight;
+            lowest = entry.getValue() > 0 ? Math.min(lowest, boost) : lowest;
         }
         return mine == 0 ? lowest : (mine - used.getOrDefault(key, 0) - 1) / mine * weight;
     }
 
     private double even(Spread spread, String value) {
         Map<String, Integer> used = new HashMap<>();
-        for (Allocation one : ofSpread(scene.met())) {
-            String theirs = valueWhere(one, spread.attribute());
+        for (Allocation allocation : ofSpread(scene.met())) {
+            String theirs = valueWhere(allocation, spread.attribute());
             if (theirs != null) {
                 used.put(theirs, 0);
             }
         }
-        for (Allocation one : ofSpread(scene.live())) {
-            String theirs = valueWhere(one, spread.attribute());
+        for (Allocation allocation : ofSpread(scene.live())) {
+            String theirs = valueWhere(allocation, spread.attribute());
             if (theirs != null) {
                 used.merge(theirs, 1, Integer::sum);
             }
@@ -375,8 +383,8 @@ record SlowSearch(
             return 0;
         }
         double mine = used.getOrDefault(value, 0);
-        double least = used.values().stream().mapToInt(one -> one).min().orElseThrow();
-        double most = used.values().stream().mapToInt(one -> one).max().orElseThrow();
+        double least = used.values().stream().mapToInt(count -> count).min().orElseThrow();
+        double most = used.values().stream().mapToInt(count -> count).max().orElseThrow();
         if (mine != least) {
             return least == 0 ? -1 : (least - mine) / least;
         }

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node has the volumes of a group ({@code engine/docs/reference/feasibility.md#host-volumes}). The view only tells
- * rows.
+ * Whether a node has the volumes of a group ({@code engine/docs/reference/feasibility.md#host-volumes}). The view only
+ * tells rows.
  *
  * @param live what would live in the region
  * @param keepers what still runs on the node though it was stopped
@@ -30,51 +30,55 @@ record SlowVolumes(
     /** The first reason why not, host volumes first; null if it has all. */
     @Nullable
     String refusal(Node node) {
-        List<VolumeAsk> asks = group.needs().volumes();
-        if (!asks.stream().filter(ask -> ask.kind() == VolumeAsk.Kind.HOST).allMatch(ask -> isPublished(node, ask))) {
+        List<VolumeAsk> requests = group.needs().volumes();
+        if (!requests.stream()
+                .filter(request -> request.kind() == VolumeAsk.Kind.HOST)
+                .allMatch(request -> isPublished(node, request))) {
             return "missing compatible host volumes";
         }
-        return asks.stream()
-                .filter(ask -> ask.kind() == VolumeAsk.Kind.CSI)
-                .map(ask -> attach(node, ask))
+        return requests.stream()
+                .filter(request -> request.kind() == VolumeAsk.Kind.CSI)
+                .map(request -> attach(node, request))
                 .filter(reason -> reason != null)
                 .findFirst()
                 .orElse(null);
     }
 
-    private boolean isPublished(Node node, VolumeAsk ask) {
-        Equipment.HostVolume there = node.equipment().volumes().get(ask.source());
+    private boolean isPublished(Node node, VolumeAsk request) {
+        Equipment.HostVolume there = node.equipment().volumes().get(request.source());
         if (there == null) {
             return false;
         }
         if (there.volumeId().isEmpty()) {
-            return !ask.sticky() && (ask.readOnly() || !there.readOnly());
+            return !request.sticky() && (request.readOnly() || !there.readOnly());
         }
         Volume volume = view.volume(job.namespace(), there.volumeId());
-        String mode = ask.readOnly() ? "single-node-reader-only" : "single-node-writer";
-        String access = ask.accessMode().isEmpty() ? mode : ask.accessMode();
-        boolean isContrary = access.equals(ask.readOnly() ? "single-node-writer" : "single-node-reader-only");
+        String mode = request.readOnly() ? "single-node-reader-only" : "single-node-writer";
+        String access = request.accessMode().isEmpty() ? mode : request.accessMode();
+        boolean isContrary = access.equals(request.readOnly() ? "single-node-writer" : "single-node-reader-only");
         if (volume == null
                 || !volume.ready()
                 || isContrary
-                || volume.modes().stream().noneMatch(one -> one.access().equals(access))) {
+                || volume.modes().stream()
+                        .noneMatch(candidate -> candidate.access().equals(access))) {
             return false;
         }
-        if (access.equals("single-node-single-writer") && !ask.readOnly() && isWritten(node, ask.source())) {
+        if (access.equals("single-node-single-writer") && !request.readOnly() && isWritten(node, request.source())) {
             return false;
         }
-        Set<String> left = ask.sticky() ? leftBehind(ask.source()) : Set.of();
+        Set<String> left = request.sticky() ? leftBehind(request.source()) : Set.of();
         return left.isEmpty() || left.contains(volume.id());
     }
 
     private boolean isWritten(Node node, String source) {
-        return Stream.concat(live.stream().filter(one -> one.nodeId().equals(node.id())), keepers.stream())
-                .map(this::asksOf)
-                .anyMatch(asks -> asks == null
-                        || asks.stream()
-                                .anyMatch(ask -> ask.kind() == VolumeAsk.Kind.HOST
-                                        && ask.source().equals(source)
-                                        && !ask.readOnly()));
+        return Stream.concat(
+                        live.stream().filter(allocation -> allocation.nodeId().equals(node.id())), keepers.stream())
+                .map(this::requestsOf)
+                .anyMatch(requests -> requests == null
+                        || requests.stream()
+                                .anyMatch(request -> request.kind() == VolumeAsk.Kind.HOST
+                                        && request.source().equals(source)
+                                        && !request.readOnly()));
     }
 
     /** Volumes that the group has claimed, and uses no more. */
@@ -88,10 +92,10 @@ record SlowVolumes(
                 }
             }
         }
-        for (Allocation one : live) {
-            boolean isSibling =
-                    one.slot().job().equals(job) && one.slot().group().equals(group.name());
-            var row = isSibling ? view.node(one.nodeId()) : null;
+        for (Allocation allocation : live) {
+            boolean isSibling = allocation.slot().job().equals(job)
+                    && allocation.slot().group().equals(group.name());
+            var row = isSibling ? view.node(allocation.nodeId()) : null;
             Equipment.HostVolume used =
                     row == null ? null : row.node().equipment().volumes().get(source);
             if (used != null) {
@@ -101,17 +105,19 @@ record SlowVolumes(
         return left;
     }
 
-    private @Nullable List<VolumeAsk> asksOf(Allocation one) {
+    private @Nullable List<VolumeAsk> requestsOf(Allocation allocation) {
         JobVersion version = view.jobVersion(
-                one.slot().job(), one.origin().jobCreateIndex(), one.origin().jobVersion());
+                allocation.slot().job(),
+                allocation.origin().jobCreateIndex(),
+                allocation.origin().jobVersion());
         TaskGroup theirs = version == null
                 ? null
-                : version.spec().group(one.slot().group()).orElse(null);
+                : version.spec().group(allocation.slot().group()).orElse(null);
         return theirs == null ? null : theirs.needs().volumes();
     }
 
-    private @Nullable String attach(Node node, VolumeAsk ask) {
-        String id = idOf(ask, ordinal);
+    private @Nullable String attach(Node node, VolumeAsk request) {
+        String id = idOf(request, ordinal);
         Volume volume = view.volume(job.namespace(), id);
         if (volume == null || volume.kind() != Volume.Kind.CSI) {
             return "CSI volume " + id + " not found";
@@ -128,22 +134,23 @@ record SlowVolumes(
         }
         boolean isNear = volume.topologies().stream()
                 .anyMatch(place -> place.entrySet().stream()
-                        .allMatch(one -> one.getValue().equals(plugin.topology().get(one.getKey()))));
+                        .allMatch(entry ->
+                                entry.getValue().equals(plugin.topology().get(entry.getKey()))));
         if (!volume.topologies().isEmpty() && !isNear) {
             return "CSI volume " + id + " cannot be reached from the node's topology";
         }
-        if (ask.readOnly()) {
+        if (request.readOnly()) {
             return volume.ready() && volume.readable() ? null : "CSI volume " + id + " takes no more readers";
         }
         return volume.ready() && volume.writable()
-                ? writer(volume, ask)
+                ? writer(volume, request)
                 : "CSI volume " + id + " takes no more writers";
     }
 
-    private @Nullable String writer(Volume volume, VolumeAsk ask) {
-        boolean isForMany = ask.accessMode().isEmpty()
+    private @Nullable String writer(Volume volume, VolumeAsk request) {
+        boolean isForMany = request.accessMode().isEmpty()
                 ? volume.modes().get(0).access().equals(MANY_WRITERS)
-                : ask.accessMode().equals(MANY_WRITERS);
+                : request.accessMode().equals(MANY_WRITERS);
         return volume.claims().stream()
                 .filter(claim -> !isForMany && claim.write() && !claim.job().equals(job))
                 .map(claim -> "CSI volume " + volume.id() + " is written by job " + claim.job())
@@ -153,12 +160,13 @@ record SlowVolumes(
 
     private Set<String> attachedTo(Node node, String plugin) {
         Set<String> attached = new HashSet<>();
-        for (Allocation one : live) {
-            List<VolumeAsk> asks = one.nodeId().equals(node.id()) ? asksOf(one) : List.of();
-            for (VolumeAsk ask : asks == null ? new ArrayList<VolumeAsk>() : asks) {
+        for (Allocation allocation : live) {
+            List<VolumeAsk> requests = allocation.nodeId().equals(node.id()) ? requestsOf(allocation) : List.of();
+            for (VolumeAsk request : requests == null ? new ArrayList<VolumeAsk>() : requests) {
                 Volume volume = view.volume(
-                        one.slot().job().namespace(), idOf(ask, one.slot().ordinal()));
-                boolean isAttached = ask.kind() == VolumeAsk.Kind.CSI
+                        allocation.slot().job().namespace(),
+                        idOf(request, allocation.slot().ordinal()));
+                boolean isAttached = request.kind() == VolumeAsk.Kind.CSI
                         && volume != null
                         && volume.where().equals(plugin);
                 if (isAttached) {
@@ -169,7 +177,7 @@ record SlowVolumes(
         return attached;
     }
 
-    private static String idOf(VolumeAsk ask, int number) {
-        return ask.perAllocation() ? ask.source() + "[" + number + "]" : ask.source();
+    private static String idOf(VolumeAsk request, int number) {
+        return request.perAllocation() ? request.source() + "[" + number + "]" : request.source();
     }
 }

@@ -45,23 +45,23 @@ final class VolumeDraw {
     }
 
     /** The same, if it is a directory claimed by those of {@code rows} that are where it is. */
-    static Volume claimed(Volume one, List<Allocation> rows) {
+    static Volume claimed(Volume volume, List<Allocation> rows) {
         List<Volume.Claim> claims = rows.stream()
-                .filter(row -> one.kind() == Volume.Kind.HOST && row.nodeId().equals(one.where()))
+                .filter(row -> volume.kind() == Volume.Kind.HOST && row.nodeId().equals(volume.where()))
                 .map(row ->
                         new Volume.Claim(row.id(), row.slot().job(), row.slot().group(), true))
                 .toList();
         return new Volume(
-                one.namespace(),
-                one.id(),
-                one.kind(),
-                one.name(),
-                one.where(),
-                one.ready(),
-                one.readable(),
-                one.writable(),
-                one.modes(),
-                one.topologies(),
+                volume.namespace(),
+                volume.id(),
+                volume.kind(),
+                volume.name(),
+                volume.where(),
+                volume.ready(),
+                volume.readable(),
+                volume.writable(),
+                volume.modes(),
+                volume.topologies(),
                 claims);
     }
 

@@ -51,9 +51,9 @@ final class CommittedPlansTest {
             region.disturb();
             List<Evaluation> due = new ArrayList<>();
             world.view().forEachOpenEvaluation(due::add);
-            due.removeIf(one -> one.waitUntilMs() > world.nowMs());
-            for (Evaluation one : due) {
-                answer(world, new EvaluationRun(planner, one, 0));
+            due.removeIf(evaluation -> evaluation.waitUntilMs() > world.nowMs());
+            for (Evaluation evaluation : due) {
+                answer(world, new EvaluationRun(planner, evaluation, 0));
             }
         }
     }
@@ -110,19 +110,25 @@ final class CommittedPlansTest {
         StringBuilder text = new StringBuilder();
         Evaluation evaluation = world.evaluation(plan.evalId());
         text.append(evaluation.type()).append(' ').append(evaluation.trigger());
-        plan.places().forEach(one -> text.append("\n").append(one));
-        plan.stops().forEach(one -> text.append("\n").append(one));
-        plan.updates().forEach(one -> text.append("\n").append(one));
-        plan.marks().forEach(one -> text.append("\n").append(one));
+        plan.places().forEach(place -> text.append("\n").append(place));
+        plan.stops().forEach(stop -> text.append("\n").append(stop));
+        plan.updates().forEach(update -> text.append("\n").append(update));
+        plan.marks().forEach(mark -> text.append("\n").append(mark));
         text.append('\n').append(plan.deployment()).append(' ').append(plan.basis());
-        for (Allocation one : world.view().allocationsOfJob(plan.job())) {
-            text.append("\nthere: ").append(one.id()).append(' ');
-            text.append(one.slot().name()).append(' ').append(one.nodeId()).append(' ');
-            text.append(one.origin()).append(one.status()).append(' ').append(one.history());
+        for (Allocation allocation : world.view().allocationsOfJob(plan.job())) {
+            text.append("\nthere: ").append(allocation.id()).append(' ');
+            text.append(allocation.slot().name())
+                    .append(' ')
+                    .append(allocation.nodeId())
+                    .append(' ');
+            text.append(allocation.origin())
+                    .append(allocation.status())
+                    .append(' ')
+                    .append(allocation.history());
         }
         world.view()
                 .deploymentsOfJob(plan.job())
-                .forEach(one -> text.append("\n").append(one));
+                .forEach(deployment -> text.append("\n").append(deployment));
         return text.append("\n").append(world.view().job(plan.job())).toString();
     }
 
@@ -132,12 +138,12 @@ final class CommittedPlansTest {
         Resources capacity = node.node().capacity();
         long cpuMhz = 0;
         long memoryMb = 0;
-        for (Allocation one : there) {
-            cpuMhz += one.resources().cpuMhz();
-            memoryMb += one.resources().memoryMb();
-            one.held().ports().forEach(port -> thousandths.merge("port " + port.number(), 1_000, Integer::sum));
-            one.held().cores().forEach(core -> thousandths.merge("core " + core, 1_000, Integer::sum));
-            for (Held.Device device : one.held().devices()) {
+        for (Allocation allocation : there) {
+            cpuMhz += allocation.resources().cpuMhz();
+            memoryMb += allocation.resources().memoryMb();
+            allocation.held().ports().forEach(port -> thousandths.merge("port " + port.number(), 1_000, Integer::sum));
+            allocation.held().cores().forEach(core -> thousandths.merge("core " + core, 1_000, Integer::sum));
+            for (Held.Device device : allocation.held().devices()) {
                 int share = device.thousandths() == 0 ? 1_000 : device.thousandths();
                 device.instances().forEach(id -> thousandths.merge(device.group() + " " + id, share, Integer::sum));
             }

@@ -34,7 +34,7 @@ final class DeviceLevelTest {
     void givesDevicesOfSeveralModelsFromLevel1On() {
         EngineWorld world = EngineWorld.atLevel0();
         world.nodes(node(devices("a10", 1), devices("l4", 1)));
-        Evaluation evaluation = world.submit(job(ask("nvidia/gpu", 2)));
+        Evaluation evaluation = world.submit(job(request("nvidia/gpu", 2)));
         assertEquals(0, placed(world, evaluation));
         world.apply(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL));
         assertEquals(1, placed(world, evaluation));
@@ -47,23 +47,23 @@ final class DeviceLevelTest {
     void leavesWhatOnlyALaterRequestCanUseFromLevel1On() {
         EngineWorld world = EngineWorld.atLevel0();
         world.nodes(node(devices("h100", 2), devices("l4", 2)));
-        Evaluation evaluation = world.submit(job(ask("gpu", 2), ask("nvidia/gpu/h100", 2)));
+        Evaluation evaluation = world.submit(job(request("gpu", 2), request("nvidia/gpu/h100", 2)));
         assertEquals(0, placed(world, evaluation), "the first release would refuse it");
         world.apply(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL));
         assertEquals(1, placed(world, evaluation));
     }
 
-    /** The planner must find devices on the nodes that the rules of the first release accept. */
+    /** The planner must find devices on the nodes that the rules of level 0 accept. */
     @Test
     void givesOneModelEachAtLevel0InAnyOrder() {
         EngineWorld world = EngineWorld.atLevel0();
         world.nodes(node(devices("l4", 2), devices("h100", 3)));
-        assertEquals(1, placed(world, world.submit(job(ask("gpu", 2), ask("nvidia/gpu/h100", 2)))));
+        assertEquals(1, placed(world, world.submit(job(request("gpu", 2), request("nvidia/gpu/h100", 2)))));
     }
 
     @Test
     void refusesAtLevel0DevicesOfSeveralModelsThatAnotherBuildGave() {
-        Job job = job(ask("nvidia/gpu", 2));
+        Job job = job(request("nvidia/gpu", 2));
         EngineWorld newest = new EngineWorld();
         newest.nodes(node(devices("a10", 1), devices("l4", 1)));
         Plan plan = planner.attempt(newest.submit(job), newest.view()).plan();
@@ -90,7 +90,7 @@ final class DeviceLevelTest {
     private boolean isAccepted(Held.Device... devices) {
         EngineWorld world = new EngineWorld();
         world.nodes(node(devices("a10", 1), devices("l4", 2)));
-        Job job = job(ask("nvidia/gpu", 2));
+        Job job = job(request("nvidia/gpu", 2));
         Plan plan = planner.attempt(world.submit(job), world.view()).plan();
         assertNotNull(plan);
         Plan.Place place = plan.places().get(0);
@@ -132,12 +132,12 @@ final class DeviceLevelTest {
         return new Held.Device("task", "nvidia/gpu/" + model, Arrays.asList(instances), 0);
     }
 
-    private static DeviceAsk ask(String name, int count) {
+    private static DeviceAsk request(String name, int count) {
         return new DeviceAsk(name, count, 0, List.of(), List.of());
     }
 
-    private static Job job(DeviceAsk... asks) {
-        Task task = Task.of("task", "exec", 100, 100).with(new TaskNeeds(0, 0, 0, List.of(asks)), TaskLife.MAIN);
+    private static Job job(DeviceAsk... requests) {
+        Task task = Task.of("task", "exec", 100, 100).with(new TaskNeeds(0, 0, 0, List.of(requests)), TaskLife.MAIN);
         return Job.of("job", TaskGroup.of("group", 1, task));
     }
 

@@ -46,7 +46,7 @@ public final class EngineWorld {
         fsm = EngineFsm.ofLog(newer -> view = newer, HistorySink.NONE);
     }
 
-    /** A region at level 0, where apply behaves as in the first release. */
+    /** A region at level 0, where apply behaves as in release e3bee49. */
     static EngineWorld atLevel0() {
         return new EngineWorld(StateStore.ofEmptyLog().view());
     }
@@ -104,7 +104,7 @@ public final class EngineWorld {
     }
 
     /** Creates an evaluation of an existing job. */
-    public Evaluation ask(JobKey job) {
+    public Evaluation requestEvaluation(JobKey job) {
         Evaluation.Trigger trigger = Evaluation.Trigger.DEPLOYMENT_WATCHER;
         apply(new Command.CreateEvaluations(List.of(new Command.CreateEvaluations.Asked(job, trigger, 0, 0))));
         return evaluation(Evaluation.idAt(index, 0));
@@ -136,14 +136,14 @@ public final class EngineWorld {
     }
 
     /** Applies a client's report about one allocation. */
-    public void report(Allocation one, ClientStatus client, Health health) {
+    public void report(Allocation allocation, ClientStatus client, Health health) {
         apply(new Command.ReportAllocations(
-                one.nodeId(), List.of(new Command.ReportAllocations.Report(one.id(), client, health))));
+                allocation.nodeId(), List.of(new Command.ReportAllocations.Report(allocation.id(), client, health))));
     }
 
     /** Reports every live allocation of the job as running and healthy. */
     public void heal(JobKey job) {
-        live(job).forEach(one -> report(one, ClientStatus.RUNNING, Health.HEALTHY));
+        live(job).forEach(allocation -> report(allocation, ClientStatus.RUNNING, Health.HEALTHY));
     }
 
     /** Live allocations of the job, by id. */

@@ -31,7 +31,7 @@ final class EvaluationRunTest {
         Evaluation evaluation = world.submit(WEB);
         EvaluationRun run = new EvaluationRun(planner, evaluation, 3);
         assertEquals(new Step.Await(3), run.plan(world.view()));
-        world.ask(WEB.key());
+        world.requestEvaluation(WEB.key());
         assertInstanceOf(Step.Submit.class, run.plan(world.view()));
     }
 
@@ -108,7 +108,7 @@ final class EvaluationRunTest {
     /** Case Y21. */
     @ParameterizedTest
     @CsvSource({"SERVICE,5,true", "BATCH,2,true", "SYSTEM,5,false", "SYSBATCH,2,false"})
-    void limitsAttemptsByJobType(JobType type, int attemptCount, boolean isAskedAgain) {
+    void limitsAttemptsByJobType(JobType type, int attemptCount, boolean isRequestedAgain) {
         world.nodes(EngineWorld.node("n1", 20_000));
         Job job = job("typed", group("web", 1, Update.NONE, "a")).withType(type);
         EvaluationRun run = new EvaluationRun(planner, world.submit(job), 0);
@@ -117,7 +117,7 @@ final class EvaluationRunTest {
             assertEquals(new Step.Await(0), run.answered(PlanOutcome.REFUSED, 0));
         }
         assertInstanceOf(Step.Submit.class, run.plan(world.view()));
-        Waiting waiting = isAskedAgain ? Waiting.FOR_CALM : Waiting.NONE;
+        Waiting waiting = isRequestedAgain ? Waiting.FOR_CALM : Waiting.NONE;
         assertEquals(
                 new Step.Conclude(Evaluation.Status.FAILED, 2, List.of(), waiting),
                 run.answered(PlanOutcome.REFUSED, 0));

@@ -63,9 +63,11 @@ final class HeldUntilEndedTest {
         // This planner reads the node, finds no place, and so has no reason to read it again.
         assertNull(planner.attempt(world.submit(TOO_BIG), world.view()).plan());
         world.apply(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL));
-        assertNull(planner.attempt(world.ask(SECOND.key()), world.view()).plan());
+        assertNull(planner.attempt(world.requestEvaluation(SECOND.key()), world.view())
+                .plan());
         world.report(first, ClientStatus.COMPLETE, Health.UNKNOWN);
-        assertNotNull(planner.attempt(world.ask(SECOND.key()), world.view()).plan());
+        assertNotNull(planner.attempt(world.requestEvaluation(SECOND.key()), world.view())
+                .plan());
     }
 
     /** The first job's allocation, which runs although its job was stopped. */
@@ -74,7 +76,7 @@ final class HeldUntilEndedTest {
         Allocation first = world.live(FIRST.key()).get(0);
         world.heal(FIRST.key());
         world.apply(new Command.StopJob(FIRST.key()));
-        commit(world, world.ask(FIRST.key()).id());
+        commit(world, world.requestEvaluation(FIRST.key()).id());
         assertEquals(List.of(), world.live(FIRST.key()));
         return first;
     }

@@ -55,7 +55,7 @@ final class PlannerPropertyTest {
     }
 
     private void planAndCommit(EngineWorld world, Planner planner, JobKey key) {
-        Evaluation evaluation = world.ask(key);
+        Evaluation evaluation = world.requestEvaluation(key);
         StateView view = world.view();
         PlanAttempt attempt = planner.attempt(evaluation, view);
         Plan plan = attempt.plan();
@@ -67,7 +67,7 @@ final class PlannerPropertyTest {
         CommandOutcome.PlanOutcome outcome = world.commit(plan);
         assertEquals("", outcome.refusal());
         assertEquals(plan.places().size(), outcome.placedCount());
-        Plan again = planner.attempt(world.ask(key), world.view()).plan();
+        Plan again = planner.attempt(world.requestEvaluation(key), world.view()).plan();
         if (!attempt.hasMore() && attempt.failures().isEmpty() && again != null) {
             assertTrue(
                     again.places().isEmpty()
@@ -80,9 +80,9 @@ final class PlannerPropertyTest {
 
     private static void checkCounts(EngineWorld world, JobKey key) {
         TreeMap<String, Integer> live = new TreeMap<>();
-        for (Allocation one : world.live(key)) {
-            if (world.view().node(one.nodeId()).isReady()) {
-                live.merge(one.slot().group(), 1, Integer::sum);
+        for (Allocation allocation : world.live(key)) {
+            if (world.view().node(allocation.nodeId()).isReady()) {
+                live.merge(allocation.slot().group(), 1, Integer::sum);
             }
         }
         Job job = world.view().job(key).spec();
@@ -93,7 +93,7 @@ final class PlannerPropertyTest {
     /** Whether the plan was limited, so that stops may be left for the next one. */
     private static boolean isCut(EngineWorld world, JobKey key) {
         Planner whole = new Planner(PlannerConfig.DEFAULT);
-        Plan rest = whole.attempt(world.ask(key), world.view()).plan();
+        Plan rest = whole.attempt(world.requestEvaluation(key), world.view()).plan();
         return rest != null && !rest.stops().isEmpty();
     }
 
@@ -117,12 +117,12 @@ final class PlannerPropertyTest {
 
     private static void report(EngineWorld world, SplittableRandom random, List<Allocation> live) {
         if (!live.isEmpty()) {
-            Allocation one = live.get(random.nextInt(live.size()));
+            Allocation allocation = live.get(random.nextInt(live.size()));
             switch (random.nextInt(4)) {
-                case 0 -> world.report(one, ClientStatus.FAILED, Health.UNHEALTHY);
-                case 1 -> world.report(one, ClientStatus.COMPLETE, Health.UNKNOWN);
-                case 2 -> world.report(one, ClientStatus.RUNNING, Health.UNHEALTHY);
-                default -> world.report(one, ClientStatus.RUNNING, Health.HEALTHY);
+                case 0 -> world.report(allocation, ClientStatus.FAILED, Health.UNHEALTHY);
+                case 1 -> world.report(allocation, ClientStatus.COMPLETE, Health.UNKNOWN);
+                case 2 -> world.report(allocation, ClientStatus.RUNNING, Health.UNHEALTHY);
+                default -> world.report(allocation, ClientStatus.RUNNING, Health.HEALTHY);
             }
         }
     }

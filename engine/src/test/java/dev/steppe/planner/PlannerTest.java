@@ -58,7 +58,9 @@ final class PlannerTest {
         assertEquals(10, ordinals.size());
         assertEquals(
                 4,
-                plan.places().stream().filter(one -> one.nodeId().equals("n1")).count(),
+                plan.places().stream()
+                        .filter(place -> place.nodeId().equals("n1"))
+                        .count(),
                 "the fullest first");
         assertEquals("", world.commit(plan).refusal());
         assertEquals(10, world.live(web(10, "a").key()).size());
@@ -177,7 +179,7 @@ final class PlannerTest {
         assertEquals(Map.of("web", 3), explanation.counts().queued(), "also those that found a node");
         assertEquals(Evaluation.Trigger.QUEUED_ALLOCS, attempt.waiting().trigger());
         world.nodes(EngineWorld.node("n2", 1_000));
-        Plan plan = planOf(planner.attempt(world.ask(job.key()), world.view()));
+        Plan plan = planOf(planner.attempt(world.requestEvaluation(job.key()), world.view()));
         assertTrue(plan.allAtOnce());
         assertEquals(3, plan.places().size());
         assertEquals("", world.commit(plan).refusal());
@@ -213,7 +215,7 @@ final class PlannerTest {
         }
         assertEquals(10, placedCount);
         world.apply(new Command.StopJob(web(10, "a").key()));
-        Plan stops = planOf(small.attempt(world.ask(web(10, "a").key()), world.view()));
+        Plan stops = planOf(small.attempt(world.requestEvaluation(web(10, "a").key()), world.view()));
         assertTrue(PlanSize.of(stops) + PlanSize.ENTRY_BYTES <= 400, () -> "too long: " + stops);
     }
 
@@ -237,7 +239,7 @@ final class PlannerTest {
         world.status(NodeStatus.READY, "n2");
         world.status(NodeStatus.DOWN, "n1");
         Planner small = new Planner(new PlannerConfig(Shard.WHOLE, 4, 10));
-        Evaluation evaluation = world.ask(web(6, "a").key());
+        Evaluation evaluation = world.requestEvaluation(web(6, "a").key());
         Plan first = planOf(small.attempt(evaluation, world.view()));
         assertEquals(4, first.stops().size());
         assertEquals(0, first.places().size());
@@ -255,11 +257,12 @@ final class PlannerTest {
         Job job = web(3, "a");
         bringUp(job);
         world.apply(new Command.StopJob(job.key()));
-        Plan plan = planOf(planner.attempt(world.ask(job.key()), world.view()));
+        Plan plan = planOf(planner.attempt(world.requestEvaluation(job.key()), world.view()));
         assertEquals(3, plan.stops().size());
         assertEquals("", world.commit(plan).refusal());
         assertTrue(world.live(job.key()).isEmpty());
-        assertNull(planner.attempt(world.ask(job.key()), world.view()).plan());
+        assertNull(planner.attempt(world.requestEvaluation(job.key()), world.view())
+                .plan());
     }
 
     /** Case V19. */
@@ -268,7 +271,7 @@ final class PlannerTest {
         world.nodes(EngineWorld.node("n1", 20_000));
         Job job = web(3, "a");
         bringUp(job);
-        PlanAttempt attempt = planner.attempt(world.ask(job.key()), world.view());
+        PlanAttempt attempt = planner.attempt(world.requestEvaluation(job.key()), world.view());
         assertNull(attempt.plan());
         assertEquals(Evaluation.Status.COMPLETE, attempt.conclusion());
         assertEquals(world.view().index(), attempt.snapshotIndex());
@@ -299,10 +302,10 @@ final class PlannerTest {
         Deployment active = world.view().activeDeployment(world.view().job(job.key()));
         world.apply(new Command.FailDeployment(active.id(), StatusReason.UNHEALTHY, ""));
         int lostCount = (int) world.live(job.key()).stream()
-                .filter(one -> one.nodeId().equals("n1"))
+                .filter(allocation -> allocation.nodeId().equals("n1"))
                 .count();
         world.status(NodeStatus.DOWN, "n1");
-        Plan plan = planOf(planner.attempt(world.ask(job.key()), world.view()));
+        Plan plan = planOf(planner.attempt(world.requestEvaluation(job.key()), world.view()));
         assertEquals(lostCount, plan.places().size());
         plan.places().forEach(place -> assertEquals(1, place.jobVersion()));
         assertEquals("", world.commit(plan).refusal());
@@ -335,8 +338,9 @@ final class PlannerTest {
             }
             world.heal(job.key());
         }
-        for (Allocation one : world.live(job.key())) {
-            assertEquals(world.view().job(job.key()).version(), one.origin().jobVersion());
+        for (Allocation allocation : world.live(job.key())) {
+            assertEquals(
+                    world.view().job(job.key()).version(), allocation.origin().jobVersion());
         }
     }
 
@@ -350,14 +354,14 @@ final class PlannerTest {
         assertEquals(2, world.live(run.key()).size());
     }
 
-    /** The first release created deployments for batch jobs. */
+    /** Release e3bee49 created deployments for batch jobs. */
     @Test
     void continuesABatchJobAfterAFailedDeployment() {
         world.nodes(EngineWorld.node("n1", 4_000));
         Job run = web(2, "a").withType(JobType.BATCH);
         Plan plan = planOf(planner.attempt(world.submit(run), world.view()));
         List<Plan.Place> counted = plan.places().stream()
-                .map(one -> AnyRecords.with(one, "inDeployment", true))
+                .map(place -> AnyRecords.with(place, "inDeployment", true))
                 .toList();
         Plan.DeploymentChange creation = new Plan.DeploymentChange(Plan.GroupGoal.allOf(run), 0, false);
         world.commit(new Plan(plan.evalId(), run.key(), plan.basis(), false, counted, List.of(), List.of(), creation));
@@ -365,7 +369,7 @@ final class PlannerTest {
         world.apply(new Command.FailDeployment(deploymentId, StatusReason.OPERATOR, ""));
         world.report(world.live(run.key()).get(0), Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN);
         world.pass(60_000);
-        Plan next = planOf(planner.attempt(world.ask(run.key()), world.view()));
+        Plan next = planOf(planner.attempt(world.requestEvaluation(run.key()), world.view()));
         assertEquals(1, next.places().size(), "the failed allocation is rescheduled");
         assertEquals("", world.commit(next).refusal());
         assertEquals(2, world.live(run.key()).size());

@@ -26,8 +26,8 @@ final class PlansInFlightTest {
     private final EngineWorld world = new EngineWorld();
     private final Planner planner = new Planner(PlannerConfig.DEFAULT);
 
-    private EvaluationRun run(Job one) {
-        return EvaluationRun.pipelined(planner, world.submit(one), 0);
+    private EvaluationRun run(Job job) {
+        return EvaluationRun.pipelined(planner, world.submit(job), 0);
     }
 
     private static Plan submitted(Step step) {
@@ -47,13 +47,13 @@ final class PlansInFlightTest {
         EvaluationRun second = run(SECOND);
         EvaluationRun third = run(THIRD);
         StateView view = world.view();
-        Plan one = submitted(first.plan(view));
-        Plan two = submitted(second.plan(view));
+        Plan left = submitted(first.plan(view));
+        Plan right = submitted(second.plan(view));
         Plan three = submitted(third.plan(view));
-        assertEquals(nodeOf(one), nodeOf(two), "fills the first node");
-        assertTrue(!nodeOf(three).equals(nodeOf(one)), "and goes on with the next");
-        commit(first, one);
-        commit(second, two);
+        assertEquals(nodeOf(left), nodeOf(right), "fills the first node");
+        assertTrue(!nodeOf(three).equals(nodeOf(left)), "and goes on with the next");
+        commit(first, left);
+        commit(second, right);
         commit(third, three);
     }
 
@@ -68,13 +68,13 @@ final class PlansInFlightTest {
         EvaluationRun second = run(SECOND);
         EvaluationRun third = run(THIRD);
         StateView view = world.view();
-        Plan one = submitted(first.plan(view));
-        Plan two = submitted(second.plan(view));
+        Plan left = submitted(first.plan(view));
+        Plan right = submitted(second.plan(view));
         assertInstanceOf(Step.Await.class, third.plan(view));
         assertInstanceOf(Step.Await.class, third.plan(view), "as long as one of them may be refused");
-        commit(first, one);
+        commit(first, left);
         assertInstanceOf(Step.Await.class, third.plan(world.view()));
-        commit(second, two);
+        commit(second, right);
         Step.Conclude end = assertInstanceOf(Step.Conclude.class, third.plan(world.view()));
         assertEquals(1, end.failures().get(0).unplacedCount());
     }
@@ -104,7 +104,7 @@ final class PlansInFlightTest {
         EvaluationRun third = run(job("third", group("web", 1, new Update(1, 10_000, 300_000, 600_000, false), "a")));
         commit(third, submitted(third.plan(world.view())));
         world.heal(THIRD.key());
-        EvaluationRun ending = EvaluationRun.pipelined(planner, world.ask(THIRD.key()), 0);
+        EvaluationRun ending = EvaluationRun.pipelined(planner, world.requestEvaluation(THIRD.key()), 0);
         world.nodes(EngineWorld.node("n2", 500));
         EvaluationRun first = run(FIRST);
         EvaluationRun second = run(SECOND);
@@ -138,9 +138,9 @@ final class PlansInFlightTest {
                 null,
                 important.opaque()));
         StateView view = world.view();
-        Plan one = submitted(first.plan(view));
+        Plan plan = submitted(first.plan(view));
         assertInstanceOf(Step.Await.class, second.plan(view));
-        commit(first, one);
+        commit(first, plan);
         assertEquals(1, submitted(second.plan(world.view())).evictions().size());
     }
 
@@ -151,7 +151,7 @@ final class PlansInFlightTest {
         commit(first, submitted(first.plan(world.view())));
         world.apply(new Command.StopJob(FIRST.key()));
         EvaluationRun second = run(SECOND);
-        EvaluationRun stopping = EvaluationRun.pipelined(planner, world.ask(FIRST.key()), 0);
+        EvaluationRun stopping = EvaluationRun.pipelined(planner, world.requestEvaluation(FIRST.key()), 0);
         Plan plan = submitted(second.plan(world.view()));
         assertInstanceOf(Step.Await.class, stopping.plan(world.view()));
         commit(second, plan);

@@ -105,8 +105,8 @@ final class RandomRegion {
     }
 
     private void clientsReport() {
-        for (Allocation one : world.live(key())) {
-            NodeRow node = world.view().node(one.nodeId());
+        for (Allocation allocation : world.live(key())) {
+            NodeRow node = world.view().node(allocation.nodeId());
             if (node != null && node.status() == NodeStatus.READY) {
                 int dice = random.nextInt(8);
                 ClientStatus client =
@@ -116,7 +116,8 @@ final class RandomRegion {
                         ? new History.Tasks(world.nowMs(), dice == 1, 0)
                         : new History.Tasks(0, false, world.nowMs());
                 world.apply(new Command.ReportAllocations(
-                        one.nodeId(), List.of(new Command.ReportAllocations.Report(one.id(), client, health, tasks))));
+                        allocation.nodeId(),
+                        List.of(new Command.ReportAllocations.Report(allocation.id(), client, health, tasks))));
             }
         }
     }
@@ -255,11 +256,12 @@ final class RandomRegion {
     }
 
     /** Makes requests for fractions valid, which must be for one instance. */
-    private static List<DeviceAsk> whole(List<DeviceAsk> asks) {
-        return asks.stream()
-                .map(one -> one.count() == 0
-                        ? one
-                        : new DeviceAsk(one.name(), one.count(), 0, one.constraints(), one.affinities()))
+    private static List<DeviceAsk> whole(List<DeviceAsk> requests) {
+        return requests.stream()
+                .map(request -> request.count() == 0
+                        ? request
+                        : new DeviceAsk(
+                                request.name(), request.count(), 0, request.constraints(), request.affinities()))
                 .toList();
     }
 

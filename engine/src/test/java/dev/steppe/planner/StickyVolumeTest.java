@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes a and b have a directory {@code data} each, and jobs want theirs back; see {@code engine/docs/reference/feasibility.md},
- * Host volumes.
+ * Nodes a and b have a directory {@code data} each, and jobs want theirs back; see
+ * {@code engine/docs/reference/feasibility.md}, Host volumes.
  */
 final class StickyVolumeTest {
     private static final long DELAY_MAX_MS = 3_600_000;
@@ -67,10 +67,10 @@ final class StickyVolumeTest {
         plan(world.submit(job));
         String nodeId = only(job).nodeId();
         world.status(NodeStatus.DOWN, nodeId);
-        plan(world.ask(job.key()));
+        plan(world.requestEvaluation(job.key()));
         assertEquals(List.of(), world.live(job.key()));
         world.status(NodeStatus.READY, nodeId);
-        plan(world.ask(job.key()));
+        plan(world.requestEvaluation(job.key()));
         assertEquals(nodeId, only(job).nodeId());
     }
 
@@ -82,9 +82,9 @@ final class StickyVolumeTest {
         Command drop = new Command.DropVolume("default", "v" + nodeId);
         assertInstanceOf(CommandOutcome.Refused.class, world.apply(drop), "it is in use");
         world.status(NodeStatus.DOWN, nodeId);
-        plan(world.ask(job.key()));
+        plan(world.requestEvaluation(job.key()));
         assertInstanceOf(CommandOutcome.Done.class, world.apply(drop));
-        plan(world.ask(job.key()));
+        plan(world.requestEvaluation(job.key()));
         assertEquals(nodeId.equals("a") ? "b" : "a", only(job).nodeId());
     }
 
@@ -98,7 +98,7 @@ final class StickyVolumeTest {
         collect(other);
         assertEquals(List.of(other.id()), claimants(nodeId));
         world.apply(new Command.StopJob(job.key()));
-        plan(world.ask(job.key()));
+        plan(world.requestEvaluation(job.key()));
         collect(other);
         assertEquals(List.of(), claimants(nodeId));
     }
@@ -109,9 +109,9 @@ final class StickyVolumeTest {
         plan(world.submit(job));
         assertEquals(2, world.live(job.key()).size());
         world.status(NodeStatus.DOWN, "a");
-        plan(world.ask(job.key()));
+        plan(world.requestEvaluation(job.key()));
         register("c");
-        plan(world.ask(job.key()));
+        plan(world.requestEvaluation(job.key()));
         assertEquals(
                 List.of("b", "c"),
                 world.live(job.key()).stream().map(Allocation::nodeId).toList());
@@ -148,7 +148,7 @@ final class StickyVolumeTest {
     private void replace(Job job, Allocation row) {
         world.report(row, ClientStatus.FAILED, Health.UNKNOWN);
         world.pass(DELAY_MAX_MS);
-        plan(world.ask(job.key()));
+        plan(world.requestEvaluation(job.key()));
     }
 
     private void plan(Evaluation evaluation) {

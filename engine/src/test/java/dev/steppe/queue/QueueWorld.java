@@ -290,7 +290,7 @@ final class QueueWorld implements BrokerOutput {
             works.remove(work);
             Conclusion conclusion = new Conclusion(
                     work.lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
-            if (broker.answer(conclusion, work.lease.token(), work.hasPlaced ? null : work.claims, nowMs)) {
+            if (broker.response(conclusion, work.lease.token(), work.hasPlaced ? null : work.claims, nowMs)) {
                 proposals.add(new Command.ConcludeEvaluations(term, List.of(conclusion)));
             }
         } else {

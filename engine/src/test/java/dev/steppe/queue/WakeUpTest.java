@@ -31,9 +31,9 @@ final class WakeUpTest {
         Job job = submit(web(2));
         assertEquals(1, world.live(job.key().id()).size());
         world.register(EngineWorld.node("tiny", 400));
-        assertEquals(0, answerAll(), "too small for anything");
+        assertEquals(0, respondToAll(), "too small for anything");
         world.register(EngineWorld.node("n2", 500));
-        assertEquals(1, answerAll());
+        assertEquals(1, respondToAll());
         assertEquals(2, world.live(job.key().id()).size());
     }
 
@@ -45,9 +45,9 @@ final class WakeUpTest {
         assertEquals(0, world.live(second.key().id()).size());
         Allocation ending = world.live(first.key().id()).get(0);
         world.apply(new Command.StopJob(first.key()));
-        answerAll();
+        respondToAll();
         world.end(ending);
-        answerAll();
+        respondToAll();
         assertEquals(1, world.live(second.key().id()).size());
     }
 
@@ -60,7 +60,7 @@ final class WakeUpTest {
         Job larger = submit(JobFixture.job("web", withCpu(900)));
         assertEquals(0, world.live(larger.key().id()).get(0).origin().jobVersion());
         world.apply(new Command.StopJob(other.key()));
-        answerAll();
+        respondToAll();
         assertEquals(1, world.live(larger.key().id()).get(0).origin().jobVersion());
     }
 
@@ -75,9 +75,9 @@ final class WakeUpTest {
         world.register(windows("w1"));
         submit(job);
         world.register(windows("w2"));
-        assertEquals(0, answerAll());
+        assertEquals(0, respondToAll());
         world.register(EngineWorld.node("n1", 500));
-        assertEquals(1, answerAll());
+        assertEquals(1, respondToAll());
         assertEquals(1, world.live(job.key().id()).size());
     }
 
@@ -107,18 +107,18 @@ final class WakeUpTest {
                 plain.capacity(),
                 plain.nodePool(),
                 equipment));
-        VolumeAsk ask = new VolumeAsk("data", VolumeAsk.Kind.CSI, "data", false, "", "", false, false);
+        VolumeAsk request = new VolumeAsk("data", VolumeAsk.Kind.CSI, "data", false, "", "", false, false);
         TaskGroup group = JobFixture.group("web", 1, Update.NONE, "a");
         Job job = submit(JobFixture.job(
                 "web",
                 group.with(
                         group.preferences(),
                         group.policies(),
-                        new GroupNeeds(NetworkAsk.NONE, List.of(ask), false, false))));
+                        new GroupNeeds(NetworkAsk.NONE, List.of(request), false, false))));
         assertEquals(0, world.live(job.key().id()).size());
         world.apply(new Command.PutVolume(new Volume(
                 "default", "data", Volume.Kind.CSI, "data", "ebs", true, true, true, List.of(), List.of(), List.of())));
-        assertEquals(1, answerAll());
+        assertEquals(1, respondToAll());
         assertEquals(1, world.live(job.key().id()).size());
     }
 
@@ -135,12 +135,12 @@ final class WakeUpTest {
 
     private Job submit(Job job) {
         world.submit(job);
-        answerAll();
+        respondToAll();
         return job;
     }
 
     /** Returns the number of attempts. */
-    private int answerAll() {
+    private int respondToAll() {
         int attemptCount = world.attemptCount();
         world.settle();
         return world.attemptCount() - attemptCount;

@@ -139,7 +139,7 @@ final class AssignmentCasesTest {
     @CsvSource({"0, 0, , slow", "50, 0, 1000000, fast", "-50, 0, 0, slow", "30, -10, 750000, fast"})
     void k16ScoresDeviceAffinitiesOnlyIfTheyHaveWeights(int fast, int slow, @Nullable Integer term, String model) {
         RankWorld world = new RankWorld().node("a", BIG, devices(gpus("slow", "s0", "s1"), gpus("fast", "f0", "f1")));
-        DeviceAsk ask = new DeviceAsk(
+        DeviceAsk deviceRequest = new DeviceAsk(
                 "gpu",
                 2,
                 0,
@@ -151,7 +151,8 @@ final class AssignmentCasesTest {
                                 : List.of(
                                         affinity("${device.model}", "fast", fast),
                                         affinity("${device.model}", "slow", slow)));
-        Wish request = world.request(versionOf(Job.of("web", withNeeds(100, new TaskNeeds(0, 0, 0, List.of(ask))))));
+        Wish request =
+                world.request(versionOf(Job.of("web", withNeeds(100, new TaskNeeds(0, 0, 0, List.of(deviceRequest))))));
         PlacementChoice placementChoice = chosen(world, request);
         assertEquals(
                 "nvidia/gpu/" + model, placementChoice.held().devices().get(0).group());
@@ -201,8 +202,10 @@ final class AssignmentCasesTest {
         RankWorld world = new RankWorld()
                 .node("full", new Resources(200, 200, 0), devices(gpus("slow", "0")))
                 .node("empty", BIG, devices(gpus("fast", "0")));
-        DeviceAsk ask = new DeviceAsk("gpu", 1, 0, List.of(), List.of(affinity("${device.model}", "fast", 100)));
-        Wish request = world.request(versionOf(Job.of("web", withNeeds(200, new TaskNeeds(0, 0, 0, List.of(ask))))));
+        DeviceAsk deviceRequest =
+                new DeviceAsk("gpu", 1, 0, List.of(), List.of(affinity("${device.model}", "fast", 100)));
+        Wish request =
+                world.request(versionOf(Job.of("web", withNeeds(200, new TaskNeeds(0, 0, 0, List.of(deviceRequest))))));
         assertEquals(500_000, world.term("normalized-score", request, "full"));
         assertEquals("empty", chosen(world, request).node().node().id());
     }

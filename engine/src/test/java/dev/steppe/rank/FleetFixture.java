@@ -84,16 +84,16 @@ public final class FleetFixture {
     public void fill(int count) {
         for (int i = 0; i < count; i++) {
             NodeRow node = store.tx().nodeAt(random.nextInt(store.tx().nodes().nodeCount()));
-            Resources ask = randomAsk();
+            Resources demand = randomDemand();
             int ordinal = node.ordinal();
-            boolean fits = ask.cpuMhz() <= store.tx().freeCpuMhz(ordinal)
-                    && ask.memoryMb() <= store.tx().freeMemoryMb(ordinal)
-                    && ask.diskMb() <= store.tx().freeDiskMb(ordinal);
+            boolean fits = demand.cpuMhz() <= store.tx().freeCpuMhz(ordinal)
+                    && demand.memoryMb() <= store.tx().freeMemoryMb(ordinal)
+                    && demand.diskMb() <= store.tx().freeDiskMb(ordinal);
             if (fits) {
-                Allocation one =
-                        allocation(FILLER, "g", nextOrdinal++, node.node().id(), 0, ask);
-                store.tx().putAllocation(one);
-                live.add(one);
+                Allocation allocation =
+                        allocation(FILLER, "g", nextOrdinal++, node.node().id(), 0, demand);
+                store.tx().putAllocation(allocation);
+                live.add(allocation);
             }
         }
     }
@@ -117,9 +117,9 @@ public final class FleetFixture {
     /** Stops about {@code count} allocations of the filler job. */
     public void drain(int count) {
         for (int i = 0; i < count && !live.isEmpty(); i++) {
-            Allocation one = live.remove(random.nextInt(live.size()));
+            Allocation allocation = live.remove(random.nextInt(live.size()));
             store.tx()
-                    .putAllocation(one.withStatus(
+                    .putAllocation(allocation.withStatus(
                             new Allocation.Status(
                                     Allocation.DesiredStatus.STOP,
                                     Allocation.ClientStatus.COMPLETE,
@@ -130,7 +130,7 @@ public final class FleetFixture {
     }
 
     /** The request of a random allocation. */
-    public Resources randomAsk() {
+    public Resources randomDemand() {
         return new Resources(100 + random.nextInt(15) * 100, 64 + random.nextInt(15) * 64, 10 + random.nextInt(700));
     }
 

@@ -24,14 +24,14 @@ final class NodeIndexTest {
     private static final class RecordingCandidates implements CandidateEvaluator {
         private final List<Integer> seen = new ArrayList<>();
         private final Place[] places;
-        private final int ask;
+        private final int demand;
         private final BitSet classes;
         private final boolean isEmptiestFirst;
         private final CandidateCache candidateCache = new CandidateCache(this);
 
-        RecordingCandidates(Place[] places, int ask, BitSet classes, boolean isEmptiestFirst) {
+        RecordingCandidates(Place[] places, int demand, BitSet classes, boolean isEmptiestFirst) {
             this.places = places;
-            this.ask = ask;
+            this.demand = demand;
             this.classes = classes;
             this.isEmptiestFirst = isEmptiestFirst;
         }
@@ -39,7 +39,7 @@ final class NodeIndexTest {
         /** The best node. */
         int find(NodeIndex index) {
             if (candidateCache.best() == CandidateCache.UNKNOWN) {
-                index.search(ask, ask, 4, candidateCache);
+                index.search(demand, demand, 4, candidateCache);
             }
             return candidateCache.best();
         }
@@ -59,15 +59,15 @@ final class NodeIndexTest {
         public int evaluate(int ordinal) {
             seen.add(ordinal);
             Place place = places[ordinal];
-            return has(ordinal) ? fullness(place, ask) : NO_OPTION;
+            return has(ordinal) ? fullness(place, demand) : NO_OPTION;
         }
 
         boolean has(int ordinal) {
             Place place = places[ordinal];
             return place != null
                     && classes.get(place.nodeClass())
-                    && place.freeCpu() >= ask
-                    && place.freeMemory() >= ask;
+                    && place.freeCpu() >= demand
+                    && place.freeMemory() >= demand;
         }
 
         @Override
@@ -94,10 +94,10 @@ final class NodeIndexTest {
             put(fresh, i, places[i]);
         }
         BitSet classes = BitSet.valueOf(new long[] {random.nextInt(1, 16)});
-        int ask = random.nextInt(5_000);
+        int demand = random.nextInt(5_000);
         boolean isEmptiestFirst = random.nextBoolean();
-        RecordingCandidates recording = new RecordingCandidates(places, ask, classes, isEmptiestFirst);
-        RecordingCandidates other = new RecordingCandidates(places, ask, classes, isEmptiestFirst);
+        RecordingCandidates recording = new RecordingCandidates(places, demand, classes, isEmptiestFirst);
+        RecordingCandidates other = new RecordingCandidates(places, demand, classes, isEmptiestFirst);
         assertEquals(other.find(fresh), recording.find(old), "the result depends on earlier contents");
         assertEquals(other.seen, recording.seen, "the result depends on earlier contents");
         boolean isThere = false;
@@ -119,28 +119,28 @@ final class NodeIndexTest {
             put(index, i, places[i]);
         }
         BitSet classes = BitSet.valueOf(new long[] {random.nextInt(1, 16)});
-        int ask = random.nextInt(5_000);
+        int demand = random.nextInt(5_000);
         boolean isEmptiestFirst = random.nextBoolean();
-        RecordingCandidates lasting = new RecordingCandidates(places, ask, classes, isEmptiestFirst);
-        int found = lasting.find(index);
+        RecordingCandidates reused = new RecordingCandidates(places, demand, classes, isEmptiestFirst);
+        int found = reused.find(index);
         while (found != CandidateCache.NONE) {
-            RecordingCandidates fresh = new RecordingCandidates(places, ask, classes, isEmptiestFirst);
+            RecordingCandidates fresh = new RecordingCandidates(places, demand, classes, isEmptiestFirst);
             int expected = fresh.find(index);
-            assertTrue(lasting.has(found), "it was removed, or does not fit");
+            assertTrue(reused.has(found), "it was removed, or does not fit");
             // Both are among the best of a cell, and no cell is wider than a 32nd of the capacity.
-            assertEquals(fullness(places[expected], ask), fullness(places[found], ask), FitScore.MAX / 8.0);
+            assertEquals(fullness(places[expected], demand), fullness(places[found], demand), FitScore.MAX / 8.0);
             index.remove(found);
             places[found] = null;
-            lasting.candidateCache.drop(found);
-            found = lasting.find(index);
+            reused.candidateCache.drop(found);
+            found = reused.find(index);
         }
         for (int i = 0; i < nodeCount; i++) {
-            assertFalse(lasting.has(i), "a node that fits was skipped");
+            assertFalse(reused.has(i), "a node that fits was skipped");
         }
     }
 
-    private static int fullness(Place place, int ask) {
-        return FitScore.of(place.freeCpu() - ask, place.capacity(), place.freeMemory() - ask, place.capacity());
+    private static int fullness(Place place, int demand) {
+        return FitScore.of(place.freeCpu() - demand, place.capacity(), place.freeMemory() - demand, place.capacity());
     }
 
     private static Place randomPlace(SplittableRandom random) {
@@ -181,11 +181,11 @@ final class NodeIndexTest {
     /** Accepts every node that fits, without allocating. */
     private static final class Capacity implements CandidateEvaluator {
         private final Place[] places;
-        private final int ask;
+        private final int demand;
 
-        Capacity(Place[] places, int ask) {
+        Capacity(Place[] places, int demand) {
             this.places = places;
-            this.ask = ask;
+            this.demand = demand;
         }
 
         @Override
@@ -201,7 +201,7 @@ final class NodeIndexTest {
         @Override
         public int evaluate(int ordinal) {
             Place place = places[ordinal];
-            return place.freeCpu() < ask || place.freeMemory() < ask ? NO_OPTION : fullness(place, ask);
+            return place.freeCpu() < demand || place.freeMemory() < demand ? NO_OPTION : fullness(place, demand);
         }
 
         @Override

@@ -21,27 +21,27 @@ import org.junit.jupiter.api.Test;
 
 final class NodeSearchTest {
     private static final NodeFilter ALL = (ordinal, nodeClass) -> true;
-    private static final Resources ASK = new Resources(500, 256, 150);
+    private static final Resources DEMAND = new Resources(500, 256, 150);
 
     @Test
     void findsTheFullestNodeThatFits() {
         NodeSearch search = shown(fleet(1_000, 4_000, 2_000, 400));
-        assertEquals(0, search.select(ASK, ALL));
-        search.take(0, ASK);
-        search.take(0, ASK);
-        assertEquals(2, search.select(ASK, ALL), "the first node is full");
+        assertEquals(0, search.select(DEMAND, ALL));
+        search.take(0, DEMAND);
+        search.take(0, DEMAND);
+        assertEquals(2, search.select(DEMAND, ALL), "the first node is full");
     }
 
     @Test
     void prefersTheLowestOrdinalAmongEquals() {
-        assertEquals(0, shown(fleet(1_000, 1_000, 1_000)).select(ASK, ALL));
+        assertEquals(0, shown(fleet(1_000, 1_000, 1_000)).select(DEMAND, ALL));
     }
 
     @Test
     void reportsThatNoNodeFits() {
         NodeSearch search = shown(fleet(400, 300));
-        assertEquals(NodeSearch.NONE, search.select(ASK, ALL));
-        assertEquals(NodeSearch.NONE, shown(fleet()).select(ASK, ALL));
+        assertEquals(NodeSearch.NONE, search.select(DEMAND, ALL));
+        assertEquals(NodeSearch.NONE, shown(fleet()).select(DEMAND, ALL));
     }
 
     @Test
@@ -50,39 +50,39 @@ final class NodeSearchTest {
         store.tx().putNode(node(0, 1_000), NodeStatus.DOWN, 2);
         NodeSearch search = new NodeSearch(Shard.WHOLE);
         search.show(store.commit(2, 2).nodes());
-        assertEquals(1, search.select(ASK, ALL));
-        assertEquals(2, search.select(ASK, (ordinal, nodeClass) -> ordinal == 2));
+        assertEquals(1, search.select(DEMAND, ALL));
+        assertEquals(2, search.select(DEMAND, (ordinal, nodeClass) -> ordinal == 2));
     }
 
     @Test
     void searchesItsShardFirst() {
         NodeSearch search = new NodeSearch(new Shard(1, 2));
         search.show(fleet(600, 4_000, 4_000, 4_000).view().nodes());
-        assertEquals(2, search.select(ASK, ALL), "the best of the other shard is better");
-        assertEquals(0, search.select(ASK, (ordinal, nodeClass) -> ordinal < 2));
-        assertEquals(NodeSearch.NONE, search.select(ASK, (ordinal, nodeClass) -> false));
+        assertEquals(2, search.select(DEMAND, ALL), "the best of the other shard is better");
+        assertEquals(0, search.select(DEMAND, (ordinal, nodeClass) -> ordinal < 2));
+        assertEquals(NodeSearch.NONE, search.select(DEMAND, (ordinal, nodeClass) -> false));
     }
 
     @Test
     void discardsThePlanWithTheNextView() {
         StateStore store = fleet(500, 500);
         NodeSearch search = shown(store);
-        search.take(0, ASK);
-        assertEquals(1, search.select(ASK, ALL));
+        search.take(0, DEMAND);
+        assertEquals(1, search.select(DEMAND, ALL));
         search.show(store.view().nodes());
-        assertEquals(0, search.select(ASK, ALL));
+        assertEquals(0, search.select(DEMAND, ALL));
     }
 
     @Test
     void revertsFreedResources() {
         NodeSearch search = shown(fleet(500));
-        search.take(0, ASK);
-        search.giveBack(0, ASK);
-        assertEquals(0, search.select(ASK, ALL));
-        search.takeBack(0, ASK);
-        assertEquals(NodeSearch.NONE, search.select(ASK, ALL));
-        assertThrows(InvariantBroken.class, () -> search.take(0, ASK));
-        assertThrows(InvariantBroken.class, () -> search.giveBack(1, ASK));
+        search.take(0, DEMAND);
+        search.giveBack(0, DEMAND);
+        assertEquals(0, search.select(DEMAND, ALL));
+        search.takeBack(0, DEMAND);
+        assertEquals(NodeSearch.NONE, search.select(DEMAND, ALL));
+        assertThrows(InvariantBroken.class, () -> search.take(0, DEMAND));
+        assertThrows(InvariantBroken.class, () -> search.giveBack(1, DEMAND));
     }
 
     @Property(tries = 80, seed = "20261218")
@@ -104,21 +104,21 @@ final class NodeSearchTest {
             search.show(view.nodes());
             sharded.show(view.nodes());
             String datacenter = "dc" + random.nextInt(3);
-            Resources ask = fleet.randomAsk();
-            compare(view, search, sharded, ask, datacenter);
-            search.giveBack(0, ask);
+            Resources demand = fleet.randomDemand();
+            compare(view, search, sharded, demand, datacenter);
+            search.giveBack(0, demand);
         }
     }
 
     private static void compare(
-            StateView view, NodeSearch search, NodeSearch sharded, Resources ask, String datacenter) {
+            StateView view, NodeSearch search, NodeSearch sharded, Resources demand, String datacenter) {
         ReferenceScan.Found best =
-                ReferenceScan.best(view, ask, row -> row.node().datacenter().equals(datacenter));
+                ReferenceScan.best(view, demand, row -> row.node().datacenter().equals(datacenter));
         NodeFilter filter =
                 (ordinal, nodeClass) -> view.nodeAt(ordinal).node().datacenter().equals(datacenter);
-        int found = search.select(ask, filter);
+        int found = search.select(demand, filter);
         assertEquals(best == null ? NodeSearch.NONE : best.node().ordinal(), found);
-        int near = sharded.select(ask, filter);
+        int near = sharded.select(demand, filter);
         assertEquals(found == NodeSearch.NONE, near == NodeSearch.NONE, "a shard hides no node");
         if (best != null) {
             assertEquals(best.score(), search.score());
@@ -137,11 +137,11 @@ final class NodeSearchTest {
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         long sum = 0;
         for (int i = 0; i < 20_000; i++) {
-            sum += search.select(ASK, ALL);
+            sum += search.select(DEMAND, ALL);
         }
         long before = threads.getThreadAllocatedBytes(thread);
         for (int i = 0; i < 200; i++) {
-            sum += search.select(ASK, ALL);
+            sum += search.select(DEMAND, ALL);
         }
         long bytes = threads.getThreadAllocatedBytes(thread) - before;
         assertTrue(sum != 0);
@@ -157,8 +157,8 @@ final class NodeSearchTest {
             store.tx().putNode(node(i, i == 599 ? 1_000 : 400), NodeStatus.READY, 2);
         }
         search.show(store.commit(2, 2).nodes());
-        assertEquals(599, search.select(ASK, ALL));
-        assertNotNull(ReferenceScan.best(store.view(), ASK, row -> true));
+        assertEquals(599, search.select(DEMAND, ALL));
+        assertNotNull(ReferenceScan.best(store.view(), DEMAND, row -> true));
     }
 
     private static NodeSearch shown(StateStore store) {

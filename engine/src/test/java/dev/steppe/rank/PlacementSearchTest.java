@@ -74,11 +74,11 @@ final class PlacementSearchTest {
                 placed.add(world.place(request, placementChoice));
             }
             if (!live.isEmpty() && random.nextInt(3) == 0) {
-                Allocation one = live.remove(random.nextInt(live.size()));
-                world.search().stop(one);
+                Allocation allocation = live.remove(random.nextInt(live.size()));
+                world.search().stop(allocation);
                 if (random.nextBoolean()) {
                     compare(world, request, sampler, limit, tolerance);
-                    world.search().keep(one);
+                    world.search().keep(allocation);
                 }
             }
             if (!placed.isEmpty() && random.nextInt(4) == 0) {

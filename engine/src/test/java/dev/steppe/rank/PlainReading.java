@@ -28,8 +28,8 @@ public final class PlainReading implements NodeReader {
     }
 
     @Override
-    public Predicate<DeviceGroup> devices(DeviceAsk ask) {
-        return group -> group.type().equals(ask.name());
+    public Predicate<DeviceGroup> devices(DeviceAsk request) {
+        return group -> group.type().equals(request.name());
     }
 
     @Override

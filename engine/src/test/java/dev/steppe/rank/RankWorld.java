@@ -79,10 +79,10 @@ final class RankWorld {
 
     /** A live allocation in the view. */
     Allocation live(String job, String group, String nodeId, int amount, Held held) {
-        Allocation one = allocation(
+        Allocation allocation = allocation(
                 AllocationId.of(1, ++sequence, 0), job, group, nodeId, new Resources(amount, amount, 0), held);
-        store.tx().putAllocation(one);
-        return one;
+        store.tx().putAllocation(allocation);
+        return allocation;
     }
 
     private static Allocation allocation(
@@ -146,7 +146,7 @@ final class RankWorld {
 
     /** Adds an allocation of the requested group to the plan, on the node of {@code placementChoice}. */
     Allocation place(Wish request, PlacementChoice placementChoice) {
-        Allocation one = new Allocation(
+        Allocation allocation = new Allocation(
                 proposal().nextId(),
                 new Allocation.Slot(request.version().key(), request.group().name(), request.ordinal()),
                 placementChoice.node().node().id(),
@@ -159,8 +159,8 @@ final class RankWorld {
                 1,
                 placementChoice.held(),
                 History.NONE);
-        search().place(one);
-        return one;
+        search().place(allocation);
+        return allocation;
     }
 
     Wish request(JobVersion version) {

@@ -41,14 +41,14 @@ final class ScoreCasesTest {
         "K01, 500, 2000, 500, 759747, 240253",
         "K02, 1024, 3072, 2048, 1000000, 0"
     })
-    void fullness(String id, int ask, int usable, int used, int binpack, int spread) {
+    void fullness(String id, int demand, int usable, int used, int binpack, int spread) {
         for (boolean isSpreading : new boolean[] {false, true}) {
             RankWorld world =
                     new RankWorld().node("a", usable).config(isSpreading ? SPREADING : SchedulerConfig.DEFAULT);
             if (used > 0) {
                 world.live("other", "g", "a", used, Held.NONE);
             }
-            Wish request = world.request(versionOf(Job.of("web", group(10, ask))));
+            Wish request = world.request(versionOf(Job.of("web", group(10, demand))));
             int expected = isSpreading ? spread : binpack;
             assertEquals(expected, world.term("binpack", request, "a"), id);
             assertEquals(expected, world.term("normalized-score", request, "a"), id);

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A second, direct implementation of {@code engine/docs/reference/scoring.md}: in floating point, without caches or columns. */
+/**
+ * A second, direct implementation of {@code engine/docs/reference/scoring.md}: in floating point, without caches or
+ * columns.
+ */
 final class ScoreOracle {
     private final Wish request;
     private final ProposedState proposal;
@@ -31,9 +34,9 @@ final class ScoreOracle {
         Resources capacity = row.node().capacity();
         Resources used = request.group().resources();
         int siblings = 0;
-        for (Allocation one : proposal.liveOn(row.ordinal())) {
-            used = used.plus(one.resources());
-            siblings += isSibling(one) ? 1 : 0;
+        for (Allocation allocation : proposal.liveOn(row.ordinal())) {
+            used = used.plus(allocation.resources());
+            siblings += isSibling(allocation) ? 1 : 0;
         }
         if (used.cpuMhz() > capacity.cpuMhz()
                 || used.memoryMb() > capacity.memoryMb()
@@ -55,9 +58,9 @@ final class ScoreOracle {
         if (!affinities.isEmpty()) {
             double held = 0;
             double all = 0;
-            for (Affinity one : affinities) {
-                held += reading.condition(one.condition()).test(row.node()) ? one.weight() : 0;
-                all += Math.abs(one.weight());
+            for (Affinity affinity : affinities) {
+                held += reading.condition(affinity.condition()).test(row.node()) ? affinity.weight() : 0;
+                all += Math.abs(affinity.weight());
             }
             terms.add(held / all);
         }
@@ -68,9 +71,9 @@ final class ScoreOracle {
         return terms.stream().mapToDouble(Double::doubleValue).average().orElseThrow();
     }
 
-    private boolean isSibling(Allocation one) {
-        return one.slot().job().equals(request.version().key())
-                && one.slot().group().equals(request.group().name());
+    private boolean isSibling(Allocation allocation) {
+        return allocation.slot().job().equals(request.version().key())
+                && allocation.slot().group().equals(request.group().name());
     }
 
     private double spread(Node node) {
@@ -78,15 +81,15 @@ final class ScoreOracle {
         double weights = request.group().preferences().spreads().stream()
                 .mapToInt(Spread::weight)
                 .sum();
-        for (Spread one : request.group().preferences().spreads()) {
-            String value = reading.target(one.attribute()).on(node);
-            Map<String, Integer> used = used(one);
+        for (Spread spread : request.group().preferences().spreads()) {
+            String value = reading.target(spread.attribute()).on(node);
+            Map<String, Integer> used = used(spread);
             if (value == null) {
                 sum -= 1;
-            } else if (one.shares().isEmpty()) {
+            } else if (spread.shares().isEmpty()) {
                 sum += even(value, used);
             } else {
-                sum += targeted(value, one, used, one.weight() / weights);
+                sum += targeted(value, spread, used, spread.weight() / weights);
             }
         }
         return sum;
@@ -94,21 +97,22 @@ final class ScoreOracle {
 
     private Map<String, Integer> used(Spread spread) {
         Map<String, Integer> used = new HashMap<>();
-        for (Allocation one : proposal.view().allocationsOfJob(request.version().key())) {
-            if (isSibling(one) && !one.isTerminal()) {
-                count(used, spread, one, 0);
+        for (Allocation allocation :
+                proposal.view().allocationsOfJob(request.version().key())) {
+            if (isSibling(allocation) && !allocation.isTerminal()) {
+                count(used, spread, allocation, 0);
             }
         }
-        for (Allocation one : proposal.liveOf(request.version().key())) {
-            if (isSibling(one)) {
-                count(used, spread, one, 1);
+        for (Allocation allocation : proposal.liveOf(request.version().key())) {
+            if (isSibling(allocation)) {
+                count(used, spread, allocation, 1);
             }
         }
         return used;
     }
 
-    private void count(Map<String, Integer> used, Spread spread, Allocation one, int more) {
-        NodeRow row = proposal.view().node(one.nodeId());
+    private void count(Map<String, Integer> used, Spread spread, Allocation allocation, int more) {
+        NodeRow row = proposal.view().node(allocation.nodeId());
         String value = row == null ? null : reading.target(spread.attribute()).on(row.node());
         if (value != null) {
             used.merge(value, more, Integer::sum);
@@ -143,11 +147,11 @@ final class ScoreOracle {
             wanted.put("*", request.group().count() - sum);
         }
         Map<String, Integer> folded = new HashMap<>();
-        used.forEach((one, count) -> folded.merge(wanted.containsKey(one) ? one : "*", count, Integer::sum));
+        used.forEach((actual, count) -> folded.merge(wanted.containsKey(actual) ? actual : "*", count, Integer::sum));
         double lowest = -1;
-        for (Map.Entry<String, Double> one : wanted.entrySet()) {
-            if (one.getValue() > 0) {
-                lowest = Math.min(lowest, boost(one.getValue(), folded.getOrDefault(one.getKey(), 0), weight));
+        for (Map.Entry<String, Double> entry : wanted.entrySet()) {
+            if (entry.getValue() > 0) {
+                lowest = Math.min(lowest, boost(entry.getValue(), folded.getOrDefault(entry.getKey(), 0), weight));
             }
         }
         String key = wanted.containsKey(value) ? value : "*";

@@ -37,27 +37,27 @@ final class CaseAnswer {
     private final ReconcileResult answer;
     private final Map<String, List<String>> names = new LinkedHashMap<>();
 
-    private CaseAnswer(CaseWorld world, ReconcileResult answer) {
+    private CaseAnswer(CaseWorld world, ReconcileResult result) {
         this.world = world;
-        this.answer = answer;
+        this.answer = result;
     }
 
-    static List<String> lines(CaseWorld world, ReconcileResult answer) {
-        return new CaseAnswer(world, answer).lines();
+    static List<String> lines(CaseWorld world, ReconcileResult result) {
+        return new CaseAnswer(world, result).lines();
     }
 
     private List<String> lines() {
         List<String> lines = new ArrayList<>();
         answer.desiredUpdates().forEach((group, tally) -> lines.add(("counts " + group + " " + counts(tally)).strip()));
         answer.placements().forEach(this::add);
-        answer.updates().forEach(one -> add("in place", one.id(), ""));
-        answer.stops().forEach(one -> add("stop " + word(one.reason()), one.id(), look(one.followUp())));
-        answer.marks().forEach(one -> add(word(one.kind()), one.id(), look(one.followUp())));
+        answer.updates().forEach(update -> add("in place", update.id(), ""));
+        answer.stops().forEach(stop -> add("stop " + word(stop.reason()), stop.id(), look(stop.followUp())));
+        answer.marks().forEach(mark -> add(word(mark.kind()), mark.id(), look(mark.followUp())));
         names.forEach((key, ordinals) -> lines.add(key.replace("*", ranges(ordinals))));
         for (int i = 0; i < answer.followUps().size(); i++) {
-            Plan.FollowUp one = answer.followUps().get(i);
-            lines.add("look " + (i + 1) + " " + one.trigger().text() + " +"
-                    + (one.waitUntilMs() - CaseWorld.NOW_MS) / 1_000 + "s");
+            Plan.FollowUp followUp = answer.followUps().get(i);
+            lines.add("look " + (i + 1) + " " + followUp.trigger().text() + " +"
+                    + (followUp.waitUntilMs() - CaseWorld.NOW_MS) / 1_000 + "s");
         }
         for (Plan.GroupGoal goal : answer.deployment().create()) {
             lines.add("deploy " + prefix(goal.group()) + goal.desiredTotal()
@@ -79,19 +79,19 @@ final class CaseAnswer {
         return followUp == 0 ? "" : " look=" + followUp;
     }
 
-    private void add(Placement one) {
-        String verb = one.canary() && one.previous() == null
+    private void add(Placement placement) {
+        String verb = placement.canary() && placement.previous() == null
                 ? "canary"
-                : one.rescheduled()
+                : placement.rescheduled()
                         ? "retry"
-                        : one.stop() != null ? "update" : one.previous() != null ? "replace" : "place";
-        boolean isCurrent = one.version().version() == world.current().version();
-        String version = isCurrent ? "" : " as v" + one.version().version();
+                        : placement.stop() != null ? "update" : placement.previous() != null ? "replace" : "place";
+        boolean isCurrent = placement.version().version() == world.current().version();
+        String version = isCurrent ? "" : " as v" + placement.version().version();
         boolean isDeployed =
                 answer.active() != null || !answer.deployment().create().isEmpty();
-        String counted = isCurrent && isDeployed && !one.inDeployment() ? " uncounted" : "";
-        String canary = one.canary() && one.previous() != null ? " canary" : "";
-        add(verb, one.group(), one.ordinal(), canary + version + counted);
+        String counted = isCurrent && isDeployed && !placement.inDeployment() ? " uncounted" : "";
+        String canary = placement.canary() && placement.previous() != null ? " canary" : "";
+        add(verb, placement.group(), placement.ordinal(), canary + version + counted);
     }
 
     private void add(String verb, AllocationId id, String suffix) {
@@ -108,8 +108,8 @@ final class CaseAnswer {
         return group.equals("web") ? "" : group + " ";
     }
 
-    static String word(Enum<?> one) {
-        return one.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** The counters other than 0, by the names that they have in the document of {@code steppe place}. */
@@ -135,7 +135,7 @@ final class CaseAnswer {
     /** {@code 0..3,7}; duplicates are listed as often as they occur. */
     private static String ranges(List<String> ordinals) {
         TreeMap<Integer, Integer> counts = new TreeMap<>();
-        ordinals.forEach(one -> counts.merge(Integer.valueOf(one), 1, Integer::sum));
+        ordinals.forEach(ordinal -> counts.merge(Integer.valueOf(ordinal), 1, Integer::sum));
         StringBuilder text = new StringBuilder();
         TreeSet<Integer> left = new TreeSet<>(counts.keySet());
         while (!left.isEmpty()) {

@@ -81,8 +81,8 @@ final class CaseWorld {
 
     ReconcileInput reconcileInput() {
         JobVersion stable = null;
-        for (JobVersion one : versions) {
-            stable = one.stable() ? one : stable;
+        for (JobVersion version : versions) {
+            stable = version.stable() ? version : stable;
         }
         Evaluation evaluation = new Evaluation(
                 EVALUATION_ID,
@@ -117,7 +117,8 @@ final class CaseWorld {
         @Override
         public @Nullable JobVersion earlier(long createIndex, long version) {
             return versions.stream()
-                    .filter(one -> one.version() == version && one.indexes().createIndex() == createIndex)
+                    .filter(jobVersion -> jobVersion.version() == version
+                            && jobVersion.indexes().createIndex() == createIndex)
                     .findFirst()
                     .orElse(null);
         }
@@ -164,7 +165,7 @@ final class CaseWorld {
         }
         long life = line.number("life", 1) * 1_000L;
         long version = versions.stream()
-                .filter(one -> one.indexes().createIndex() == life)
+                .filter(jobVersion -> jobVersion.indexes().createIndex() == life)
                 .count();
         long index = life + version;
         isPurged = line.has("purged");
@@ -298,7 +299,7 @@ final class CaseWorld {
     /** The allocation that names this one as its successor; null if there is none. */
     private @Nullable AllocationId previousOf(AllocationId id) {
         return allocations.values().stream()
-                .filter(one -> id.equals(one.history().next()))
+                .filter(allocation -> id.equals(allocation.history().next()))
                 .map(Allocation::id)
                 .findFirst()
                 .orElse(null);
@@ -358,7 +359,7 @@ final class CaseWorld {
 
     private long deploymentOf(long version) {
         return deployments.values().stream()
-                .filter(one -> one.version().jobVersion() == version)
+                .filter(deployment -> deployment.version().jobVersion() == version)
                 .mapToLong(Deployment::id)
                 .max()
                 .orElse(99);

@@ -36,9 +36,9 @@ final class DisconnectTimeoutsTest {
         "U10 R20 U30 U40 R50,   false, 30",
     })
     void findsTheStartOfTheLastDisconnect(String states, boolean hasToReconnect, long sinceMs) {
-        Allocation one = allocation(states);
-        assertEquals(hasToReconnect, DisconnectTimeouts.hasToReconnect(one));
-        assertEquals(sinceMs, DisconnectTimeouts.sinceMs(one));
+        Allocation word = allocation(states);
+        assertEquals(hasToReconnect, DisconnectTimeouts.hasToReconnect(word));
+        assertEquals(sinceMs, DisconnectTimeouts.sinceMs(word));
     }
 
     @Test
@@ -51,9 +51,9 @@ final class DisconnectTimeoutsTest {
 
     @Test
     void givesAClientTimeToEndItsTasks() {
-        Allocation one = allocation("L10");
-        assertEquals(60, DisconnectTimeouts.endedByMs(one, group(0, 9_000), 60), "nothing to wait for");
-        assertEquals(10 + 100 + 9_000, DisconnectTimeouts.endedByMs(one, group(100, 9_000), 60));
+        Allocation word = allocation("L10");
+        assertEquals(60, DisconnectTimeouts.endedByMs(word, group(0, 9_000), 60), "nothing to wait for");
+        assertEquals(10 + 100 + 9_000, DisconnectTimeouts.endedByMs(word, group(100, 9_000), 60));
         assertEquals(60 + 100 + 5_000, DisconnectTimeouts.endedByMs(allocation("U10"), group(100, 1_000), 60));
     }
 
@@ -67,13 +67,13 @@ final class DisconnectTimeoutsTest {
 
     private static Allocation allocation(String text) {
         List<ServerState> states = new ArrayList<>();
-        for (String one : text.isEmpty() ? new String[0] : text.split(" ")) {
-            ClientStatus client = switch (one.charAt(0)) {
+        for (String word : text.isEmpty() ? new String[0] : text.split(" ")) {
+            ClientStatus client = switch (word.charAt(0)) {
                 case 'U' -> ClientStatus.UNKNOWN;
                 case 'L' -> ClientStatus.LOST;
                 default -> ClientStatus.RUNNING;
             };
-            states.add(new ServerState(client, Long.parseLong(one.substring(1))));
+            states.add(new ServerState(client, Long.parseLong(word.substring(1))));
         }
         return new Allocation(
                 AllocationId.of(1, 1, 0),

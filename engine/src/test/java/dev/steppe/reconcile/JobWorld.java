@@ -101,27 +101,27 @@ final class JobWorld {
     }
 
     /** Commits a result, without the placements that {@code finds} rejects and their stops. */
-    void apply(ReconcileResult answer, Predicate<ReconcileResult.Placement> finds) {
+    void apply(ReconcileResult result, Predicate<ReconcileResult.Placement> finds) {
         looks.values().removeIf(dueMs -> dueMs <= nowMs);
-        long deploymentId = applyDeployment(answer);
+        long deploymentId = applyDeployment(result);
         List<Long> followUps = new ArrayList<>();
-        for (Plan.FollowUp followUp : answer.followUps()) {
+        for (Plan.FollowUp followUp : result.followUps()) {
             followUps.add(++index);
             looks.put(index, followUp.waitUntilMs());
         }
-        answer.marks().forEach(mark -> mark(mark, mark.followUp() == 0 ? 0 : followUps.get(mark.followUp() - 1)));
-        answer.stops().forEach(this::stop);
-        for (Plan.InPlace update : answer.updates()) {
-            change(update.id(), one -> {
+        result.marks().forEach(mark -> mark(mark, mark.followUp() == 0 ? 0 : followUps.get(mark.followUp() - 1)));
+        result.stops().forEach(this::stop);
+        for (Plan.InPlace update : result.updates()) {
+            change(update.id(), allocation -> {
                 long id = update.inDeployment() ? deploymentId : 0;
-                Allocation.Status status = one.status();
-                return one.withOrigin(
+                Allocation.Status status = allocation.status();
+                return allocation.withOrigin(
                         new Allocation.Origin(CREATE_INDEX, current().version(), id),
                         new Allocation.Status(status.desired(), status.client(), Health.UNKNOWN, ""),
                         ++index);
             });
         }
-        for (ReconcileResult.Placement wanted : answer.placements()) {
+        for (ReconcileResult.Placement wanted : result.placements()) {
             if (finds.test(wanted)) {
                 place(wanted, wanted.inDeployment() ? deploymentId : 0);
             }
@@ -130,27 +130,30 @@ final class JobWorld {
     }
 
     private void mark(Plan.Mark mark, long followUpId) {
-        change(mark.id(), one -> {
-            List<History.ServerState> states = new ArrayList<>(one.history().states());
-            Allocation.Status status = one.status();
+        change(mark.id(), allocation -> {
+            List<History.ServerState> states =
+                    new ArrayList<>(allocation.history().states());
+            Allocation.Status status = allocation.status();
             if (mark.kind() == Plan.MarkKind.DISCONNECTED) {
                 states.add(new History.ServerState(ClientStatus.UNKNOWN, nowMs));
                 status = new Allocation.Status(status.desired(), ClientStatus.UNKNOWN, status.health(), "");
             } else if (mark.kind() == Plan.MarkKind.RECONNECTED) {
                 states.add(new History.ServerState(status.client(), nowMs));
             }
-            return one.with(one.origin(), status, one.history().withStates(states, followUpId), ++index);
+            return allocation.with(
+                    allocation.origin(), status, allocation.history().withStates(states, followUpId), ++index);
         });
     }
 
     private void stop(Plan.Stop stop) {
-        change(stop.id(), one -> {
-            boolean hasEnded = one.status().client().isTerminal();
-            ClientStatus client =
-                    stop.lost() ? ClientStatus.LOST : hasEnded ? one.status().client() : ClientStatus.COMPLETE;
-            return one.withStatus(
+        change(stop.id(), allocation -> {
+            boolean hasEnded = allocation.status().client().isTerminal();
+            ClientStatus client = stop.lost()
+                    ? ClientStatus.LOST
+                    : hasEnded ? allocation.status().client() : ClientStatus.COMPLETE;
+            return allocation.withStatus(
                     new Allocation.Status(
-                            DesiredStatus.STOP, client, one.status().health(), ""),
+                            DesiredStatus.STOP, client, allocation.status().health(), ""),
                     ++index);
         });
     }
@@ -162,7 +165,11 @@ final class JobWorld {
         if (previous != null) {
             change(
                     previous.id(),
-                    one -> one.with(one.origin(), one.status(), one.history().withSuccessor(id, null), index));
+                    allocation -> allocation.with(
+                            allocation.origin(),
+                            allocation.status(),
+                            allocation.history().withSuccessor(id, null),
+                            index));
             history = wanted.rescheduled()
                     ? history.withTracker(Rescheduling.carriedOver(Reschedule.OF_SERVICE, previous, nowMs))
                     : history;
@@ -187,12 +194,12 @@ final class JobWorld {
                         history));
     }
 
-    private long applyDeployment(ReconcileResult answer) {
-        Plan.DeploymentChange change = answer.deployment();
+    private long applyDeployment(ReconcileResult result) {
+        Plan.DeploymentChange change = result.deployment();
         if (change.cancelId() != 0) {
             setStatus(change.cancelId(), DeploymentStatus.CANCELLED);
         }
-        Deployment active = answer.active();
+        Deployment active = result.active();
         if (change.complete() && active != null) {
             setStatus(active.id(), DeploymentStatus.SUCCESSFUL);
         }
@@ -238,16 +245,16 @@ final class JobWorld {
     /** Promotes all canaries of active deployments. */
     void promote() {
         deployments.replaceAll((id, row) -> row.status().isActive() ? with(row, true) : row);
-        allocations.replaceAll((id, one) -> {
-            Allocation.Origin origin = one.origin();
+        allocations.replaceAll((id, allocation) -> {
+            Allocation.Origin origin = allocation.origin();
             boolean isPromoted = deployments.containsKey(origin.deploymentId())
                     && deployments.get(origin.deploymentId()).status().isActive();
             return isPromoted
-                    ? one.withOrigin(
+                    ? allocation.withOrigin(
                             new Allocation.Origin(CREATE_INDEX, origin.jobVersion(), origin.deploymentId()),
-                            one.status(),
-                            one.modifyIndex())
-                    : one;
+                            allocation.status(),
+                            allocation.modifyIndex())
+                    : allocation;
         });
     }
 
@@ -260,16 +267,16 @@ final class JobWorld {
         List<Deployment.GroupState> groups = new ArrayList<>();
         for (Deployment.GroupState state : row.groups()) {
             List<Allocation> own = allocations.values().stream()
-                    .filter(one -> one.origin().deploymentId() == row.id())
-                    .filter(one -> one.slot().group().equals(state.group()))
+                    .filter(allocation -> allocation.origin().deploymentId() == row.id())
+                    .filter(allocation -> allocation.slot().group().equals(state.group()))
                     .toList();
             Deployment.Canaries canaries = state.canaries();
             List<AllocationId> placed = new ArrayList<>(canaries.placed());
             own.stream()
-                    .filter(one -> one.origin().canary() && !placed.contains(one.id()))
-                    .forEach(one -> placed.add(one.id()));
+                    .filter(allocation -> allocation.origin().canary() && !placed.contains(allocation.id()))
+                    .forEach(allocation -> placed.add(allocation.id()));
             int healthyCount = (int) own.stream()
-                    .filter(one -> one.status().health() == Health.HEALTHY && !one.isTerminal())
+                    .filter(allocation -> allocation.status().health() == Health.HEALTHY && !allocation.isTerminal())
                     .count();
             groups.add(new Deployment.GroupState(
                     state.group(),
@@ -286,12 +293,12 @@ final class JobWorld {
     }
 
     void change(AllocationId id, UnaryOperator<Allocation> change) {
-        allocations.computeIfPresent(id, (unused, one) -> change.apply(one));
+        allocations.computeIfPresent(id, (unused, allocation) -> change.apply(allocation));
     }
 
     /** Applies a client's report. */
-    void report(Allocation one, ClientStatus client, Health health) {
-        change(one.id(), row -> {
+    void report(Allocation allocation, ClientStatus client, Health health) {
+        change(allocation.id(), row -> {
             History.Tasks tasks =
                     new History.Tasks(client.isTerminal() ? nowMs : 0, client == ClientStatus.COMPLETE, nowMs);
             return row.with(
@@ -303,21 +310,24 @@ final class JobWorld {
         recount();
     }
 
-    void migrate(Allocation one) {
+    void migrate(Allocation allocation) {
         History.Transition transition = new History.Transition(true, false, false, false);
         change(
-                one.id(),
+                allocation.id(),
                 row -> row.with(row.origin(), row.status(), row.history().withTransition(transition), ++index));
     }
 
     List<Allocation> live() {
-        return allocations.values().stream().filter(one -> !one.isTerminal()).toList();
+        return allocations.values().stream()
+                .filter(allocation -> !allocation.isTerminal())
+                .toList();
     }
 
     /** The number of live allocations that count for the group, without disconnected ones. */
     int workingCount(String group) {
         return (int) live().stream()
-                .filter(one -> one.slot().group().equals(group) && one.status().client() != ClientStatus.UNKNOWN)
+                .filter(allocation -> allocation.slot().group().equals(group)
+                        && allocation.status().client() != ClientStatus.UNKNOWN)
                 .count();
     }
 }

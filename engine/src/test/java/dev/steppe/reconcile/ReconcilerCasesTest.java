@@ -32,11 +32,11 @@ final class ReconcilerCasesTest {
     private static void play(List<CaseLine> lines) {
         CaseWorld world = new CaseWorld();
         lines.stream().filter(line -> !line.isExpectation()).forEach(world::read);
-        ReconcileResult answer = Reconciler.reconcile(world.reconcileInput());
+        ReconcileResult result = Reconciler.reconcile(world.reconcileInput());
         List<String> expected = lines.stream()
                 .filter(CaseLine::isExpectation)
                 .map(CaseLine::expected)
                 .toList();
-        assertEquals(String.join("\n", expected), String.join("\n", CaseAnswer.lines(world, answer)));
+        assertEquals(String.join("\n", expected), String.join("\n", CaseAnswer.lines(world, result)));
     }
 }

@@ -78,34 +78,36 @@ final class ReschedulingTest {
     void isDueOnceItFailed(
             DesiredStatus desired,
             ClientStatus client,
-            boolean isAskedFor,
+            boolean isRequested,
             History.Last last,
             boolean isBatch,
             long expectedS) {
-        Allocation one = allocation(desired, client, isAskedFor, new History.Tracker(List.of(), last));
-        long dueMs = Rescheduling.dueMs(Reschedule.OF_SERVICE, one, isBatch);
+        Allocation allocation = allocation(desired, client, isRequested, new History.Tracker(List.of(), last));
+        long dueMs = Rescheduling.dueMs(Reschedule.OF_SERVICE, allocation, isBatch);
         assertEquals(expectedS < 0 ? Rescheduling.NEVER : (NOW_S + expectedS) * 1_000, dueMs);
     }
 
     @Test
     void remembersTheLastFiveAttemptsOrThoseWithinTheInterval() {
         List<Attempt> before = attempts("700/5 600/10 500/20 400/40 300/80 200/160");
-        Allocation one = allocation(
+        Allocation allocation = allocation(
                 DesiredStatus.RUN, ClientStatus.FAILED, false, new History.Tracker(before, History.Last.PLACED));
         List<Attempt> expected = new ArrayList<>(before.subList(1, 6));
-        expected.add(new Attempt(NOW_S * 1_000, one.id(), "n1", 320_000));
-        History.Tracker unlimited = Rescheduling.carriedOver(Reschedule.OF_SERVICE, one, NOW_S * 1_000);
+        expected.add(new Attempt(NOW_S * 1_000, allocation.id(), "n1", 320_000));
+        History.Tracker unlimited = Rescheduling.carriedOver(Reschedule.OF_SERVICE, allocation, NOW_S * 1_000);
         assertEquals(new History.Tracker(expected, History.Last.PLACED), unlimited);
         Reschedule limited = new Reschedule(9, 450_000, 5_000, Growth.CONSTANT, 0, false);
         assertEquals(
                 4,
-                Rescheduling.carriedOver(limited, one, NOW_S * 1_000).attempts().size());
+                Rescheduling.carriedOver(limited, allocation, NOW_S * 1_000)
+                        .attempts()
+                        .size());
     }
 
     private static List<Attempt> attempts(String text) {
         List<Attempt> attempts = new ArrayList<>();
-        for (String one : text.isEmpty() ? new String[0] : text.split(" ")) {
-            String[] parts = one.split("/", -1);
+        for (String word : text.isEmpty() ? new String[0] : text.split(" ")) {
+            String[] parts = word.split("/", -1);
             long atMs = (NOW_S - Long.parseLong(parts[0])) * 1_000;
             attempts.add(new Attempt(atMs, null, "n0", Long.parseLong(parts[1]) * 1_000));
         }
@@ -113,10 +115,10 @@ final class ReschedulingTest {
     }
 
     private static Allocation allocation(
-            DesiredStatus desired, ClientStatus client, boolean isAskedFor, History.Tracker tracker) {
+            DesiredStatus desired, ClientStatus client, boolean isRequested, History.Tracker tracker) {
         History history = History.NONE
                 .withTracker(tracker)
-                .withTransition(new History.Transition(false, isAskedFor, false, false))
+                .withTransition(new History.Transition(false, isRequested, false, false))
                 .withTasks(new History.Tasks(NOW_S * 1_000, false, 0), 0);
         return new Allocation(
                 AllocationId.of(1, 1, 0),

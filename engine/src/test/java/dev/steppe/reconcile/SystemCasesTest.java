@@ -67,7 +67,7 @@ final class SystemCasesTest {
                 case "on" -> words(all.placements().stream().map(Placement::onlyNodeId));
                 case "runs" ->
                     words(all.placements().stream()
-                            .map(one -> "v" + one.version().version()));
+                            .map(placement -> "v" + placement.version().version()));
                 case "counts" -> CaseAnswer.counts(all.desiredUpdates().get(line.word(1)));
                 default -> throw new IllegalArgumentException(line.text());
             };
@@ -149,7 +149,7 @@ final class SystemCasesTest {
                     .withTransition(new History.Transition(line.has("migrate"), false, false, false))
                     .withStates(states, 0)
                     .withTasks(new History.Tasks(0, line.has("succeeded"), 0), 0);
-            Allocation one = new Allocation(
+            Allocation allocation = new Allocation(
                     AllocationId.of(1, ++sequence, 0),
                     new Allocation.Slot(world.reconcileInput().key(), "web", 0),
                     "n" + number,
@@ -162,8 +162,8 @@ final class SystemCasesTest {
                     sequence,
                     Held.NONE,
                     history);
-            world.allocations.values().removeIf(before -> before.nodeId().equals(one.nodeId()));
-            world.allocations.put(one.id(), one);
+            world.allocations.values().removeIf(before -> before.nodeId().equals(allocation.nodeId()));
+            world.allocations.put(allocation.id(), allocation);
         }
 
         private Deployment deployment(CaseLine line) {
@@ -197,11 +197,15 @@ final class SystemCasesTest {
             add(
                     text,
                     "update",
-                    all.placements().stream().filter(one -> one.stop() != null).count());
+                    all.placements().stream()
+                            .filter(placement -> placement.stop() != null)
+                            .count());
             add(
                     text,
                     "place",
-                    all.placements().stream().filter(one -> one.stop() == null).count());
+                    all.placements().stream()
+                            .filter(placement -> placement.stop() == null)
+                            .count());
             add(
                     text,
                     "canary",
@@ -223,7 +227,7 @@ final class SystemCasesTest {
                         text,
                         "stop " + CaseAnswer.word(reason),
                         all.stops().stream()
-                                .filter(one -> one.reason() == reason)
+                                .filter(stop -> stop.reason() == reason)
                                 .count());
             }
             add(text, "in place", all.updates().size());
@@ -232,7 +236,7 @@ final class SystemCasesTest {
                 add(
                         text,
                         word,
-                        all.marks().stream().filter(one -> one.kind() == kind).count());
+                        all.marks().stream().filter(mark -> mark.kind() == kind).count());
             }
             all.deployment().create().forEach(goal -> text.add("create " + text(goal)));
             all.deployment().adjust().forEach(goal -> text.add("adjust " + text(goal)));

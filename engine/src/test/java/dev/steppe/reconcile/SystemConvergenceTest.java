@@ -85,9 +85,9 @@ final class SystemConvergenceTest {
 
         void run() {
             for (int round = 0; round < ROUNDS_MAX; round++) {
-                ReconcileResult answer = world.reconcile().reconcileResult();
-                check(answer);
-                if (!apply(answer) && !reportHealth()) {
+                ReconcileResult result = world.reconcile().reconcileResult();
+                check(result);
+                if (!apply(result) && !reportHealth()) {
                     checkEnd();
                     return;
                 }
@@ -95,46 +95,54 @@ final class SystemConvergenceTest {
             throw new AssertionError("seed " + seed + " does not settle");
         }
 
-        private void check(ReconcileResult answer) {
+        private void check(ReconcileResult result) {
             Set<String> names = new HashSet<>();
             int movedCount = 0;
-            for (Placement one : answer.placements()) {
-                assertTrue(names.add(one.onlyNodeId() + "/" + one.ordinal()), () -> "seed " + seed + ": twice " + one);
-                assertTrue(world.node(one.onlyNodeId()).isReady(), () -> "seed " + seed + ": " + one);
-                assertFalse(verdict(one.onlyNodeId()) == Verdict.FILTERED, () -> "seed " + seed + ": " + one);
+            for (Placement placement : result.placements()) {
+                assertTrue(
+                        names.add(placement.onlyNodeId() + "/" + placement.ordinal()),
+                        () -> "seed " + seed + ": twice " + placement);
+                assertTrue(world.node(placement.onlyNodeId()).isReady(), () -> "seed " + seed + ": " + placement);
+                assertFalse(
+                        verdict(placement.onlyNodeId()) == Verdict.FILTERED, () -> "seed " + seed + ": " + placement);
                 for (Allocation there : world.allocations.values()) {
                     boolean isInTheWay = !there.isTerminal()
-                            && there.nodeId().equals(one.onlyNodeId())
-                            && there.slot().ordinal() == one.ordinal();
-                    assertEquals(isInTheWay, isInTheWay && one.stop().id().equals(there.id()), "seed " + seed);
+                            && there.nodeId().equals(placement.onlyNodeId())
+                            && there.slot().ordinal() == placement.ordinal();
+                    assertEquals(isInTheWay, isInTheWay && placement.stop().id().equals(there.id()), "seed " + seed);
                 }
-                movedCount += one.stop() == null ? 0 : 1;
+                movedCount += placement.stop() == null ? 0 : 1;
             }
             assertTrue(update.isNone() || movedCount <= update.maxParallel(), "seed " + seed + ": " + movedCount);
         }
 
         /** Simulates apply; returns whether anything changed. */
-        private boolean apply(ReconcileResult answer) {
+        private boolean apply(ReconcileResult result) {
             boolean hasChanged =
-                    !answer.stops().isEmpty() || !answer.deployment().isNone();
-            answer.stops().forEach(this::stop);
-            if (!answer.deployment().create().isEmpty()) {
-                move(DeploymentStatus.RUNNING, answer.deployment().create().get(0), false);
+                    !result.stops().isEmpty() || !result.deployment().isNone();
+            result.stops().forEach(this::stop);
+            if (!result.deployment().create().isEmpty()) {
+                move(DeploymentStatus.RUNNING, result.deployment().create().get(0), false);
             }
-            if (!answer.deployment().adjust().isEmpty()) {
+            if (!result.deployment().adjust().isEmpty()) {
                 boolean isPromoted = web().canaries().promoted();
-                move(DeploymentStatus.RUNNING, answer.deployment().adjust().get(0), isPromoted);
+                move(DeploymentStatus.RUNNING, result.deployment().adjust().get(0), isPromoted);
             }
-            for (Placement one : answer.placements()) {
-                if (verdict(one.onlyNodeId()) == Verdict.FITS) {
+            for (Placement placement : result.placements()) {
+                if (verdict(placement.onlyNodeId()) == Verdict.FITS) {
                     hasChanged = true;
-                    if (one.stop() != null) {
-                        stop(one.stop());
+                    if (placement.stop() != null) {
+                        stop(placement.stop());
                     }
-                    put(one.onlyNodeId(), one.ordinal(), 1, one.inDeployment() ? 7 : 0, one.canary());
+                    put(
+                            placement.onlyNodeId(),
+                            placement.ordinal(),
+                            1,
+                            placement.inDeployment() ? 7 : 0,
+                            placement.canary());
                 }
             }
-            if (answer.deployment().complete()) {
+            if (result.deployment().complete()) {
                 Plan.GroupGoal goal = new Plan.GroupGoal("web", web().desiredTotal(), 0);
                 move(DeploymentStatus.SUCCESSFUL, goal, true);
             }
@@ -149,12 +157,12 @@ final class SystemConvergenceTest {
             }
             boolean hasChanged = false;
             int canaryCount = 0;
-            for (Allocation one : List.copyOf(world.allocations.values())) {
-                canaryCount += !one.isTerminal() && one.origin().canary() ? 1 : 0;
-                if (!one.isTerminal() && one.status().health() == Health.UNKNOWN) {
+            for (Allocation allocation : List.copyOf(world.allocations.values())) {
+                canaryCount += !allocation.isTerminal() && allocation.origin().canary() ? 1 : 0;
+                if (!allocation.isTerminal() && allocation.status().health() == Health.UNKNOWN) {
                     Allocation.Status healthy =
                             new Allocation.Status(DesiredStatus.RUN, ClientStatus.RUNNING, Health.HEALTHY, "");
-                    world.allocations.put(one.id(), one.withStatus(healthy, 1));
+                    world.allocations.put(allocation.id(), allocation.withStatus(healthy, 1));
                     hasChanged = true;
                 }
             }
@@ -196,9 +204,9 @@ final class SystemConvergenceTest {
 
         private long count(String nodeId, long version) {
             return world.allocations.values().stream()
-                    .filter(one -> !one.isTerminal()
-                            && one.nodeId().equals(nodeId)
-                            && one.origin().jobVersion() == version)
+                    .filter(allocation -> !allocation.isTerminal()
+                            && allocation.nodeId().equals(nodeId)
+                            && allocation.origin().jobVersion() == version)
                     .count();
         }
 
@@ -212,9 +220,9 @@ final class SystemConvergenceTest {
 
         private void move(DeploymentStatus status, Plan.GroupGoal goal, boolean isPromoted) {
             int healthyCount = (int) world.allocations.values().stream()
-                    .filter(one -> !one.isTerminal()
-                            && one.origin().deploymentId() == 7
-                            && one.status().health() == Health.HEALTHY)
+                    .filter(allocation -> !allocation.isTerminal()
+                            && allocation.origin().deploymentId() == 7
+                            && allocation.status().health() == Health.HEALTHY)
                     .count();
             Deployment.Canaries canaries =
                     new Deployment.Canaries(goal.desiredCanaries(), List.of(), isPromoted, false);
@@ -237,10 +245,13 @@ final class SystemConvergenceTest {
         }
 
         private void stop(Plan.Stop stop) {
-            Allocation one = world.allocations.get(stop.id());
+            Allocation allocation = world.allocations.get(stop.id());
             Allocation.Status stopped = new Allocation.Status(
-                    DesiredStatus.STOP, ClientStatus.COMPLETE, one.status().health(), "");
-            world.allocations.put(one.id(), one.withStatus(stopped, 1));
+                    DesiredStatus.STOP,
+                    ClientStatus.COMPLETE,
+                    allocation.status().health(),
+                    "");
+            world.allocations.put(allocation.id(), allocation.withStatus(stopped, 1));
         }
 
         private void put(String nodeId, int ordinal, long version, long deploymentId, boolean canary) {

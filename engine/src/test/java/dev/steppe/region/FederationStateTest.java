@@ -68,8 +68,8 @@ final class FederationStateTest {
         state.submit(1, job(List.of("amsterdam", "atlantis")), 0, output);
         Effect.Refused refused =
                 assertInstanceOf(Effect.Refused.class, requests().get(0));
-        assertTrue(refused.sentence().contains("atlantis"), refused.sentence());
-        assertTrue(refused.sentence().contains("amsterdam, oslo, tokyo"), refused.sentence());
+        assertTrue(refused.message().contains("atlantis"), refused.message());
+        assertTrue(refused.message().contains("amsterdam, oslo, tokyo"), refused.message());
     }
 
     @Test
@@ -127,7 +127,7 @@ final class FederationStateTest {
         stage("tokyo-9-1", 0, 0);
         state.readable(barrier.token(), view(), 0, output);
         Effect.Send send = assertInstanceOf(Effect.Send.class, requests().get(0));
-        RegionMessage.ViewAnswer seen = assertInstanceOf(RegionMessage.ViewAnswer.class, send.message());
+        RegionMessage.ViewResponse seen = assertInstanceOf(RegionMessage.ViewResponse.class, send.message());
         assertEquals(0, seen.view().stagedVersion());
         assertEquals(DeploymentStatus.PENDING, seen.view().deployment().status());
         assertEquals(index, seen.view().checkIndex());
@@ -137,9 +137,9 @@ final class FederationStateTest {
     @Test
     void tellsANewWatcherOfManyOpenRolloutsInPages() {
         for (int i = 0; i < 600; i++) {
-            Job one = job(REGIONS).toBuilder().key(JobKey.of("app-" + i)).build();
+            Job job = job(REGIONS).toBuilder().key(JobKey.of("app-" + i)).build();
             fsm.apply(
-                    new EntryPosition().at(++index, 1, index), new Command.StageJob(one, 0, 0, membership("r" + i), 0));
+                    new EntryPosition().at(++index, 1, index), new Command.StageJob(job, 0, 0, membership("r" + i), 0));
         }
         fsm.applied(index, 0);
         state.start(TERM, view(), output);
@@ -162,20 +162,20 @@ final class FederationStateTest {
     @Test
     void writesARepeatedRequestOnce() {
         state.start(TERM, view(), output);
-        RegionMessage ask = new RegionMessage.CommandRequest(FOREIGN, move(RolloutVerb.FAIL, "tokyo"));
-        state.received("tokyo", 1, ask, 0, output);
-        state.received("tokyo", 1, ask, 0, output);
+        RegionMessage request = new RegionMessage.CommandRequest(FOREIGN, move(RolloutVerb.FAIL, "tokyo"));
+        state.received("tokyo", 1, request, 0, output);
+        state.received("tokyo", 1, request, 0, output);
         assertEquals(1, requests().size());
     }
 
     @Test
-    void answersAlreadyToARepeatedStageWhoseAnswerWasLost() {
+    void answersAlreadyToARepeatedStageWhoseResponseWasLost() {
         state.start(TERM, view(), output);
-        RegionMessage ask = new RegionMessage.CommandRequest(FOREIGN, stageOf("tokyo-9-1", 0, 0));
-        assertEquals(VerbOutcome.APPLIED, decide(ask).outcome());
-        assertEquals(VerbOutcome.ALREADY, decide(ask).outcome());
+        RegionMessage request = new RegionMessage.CommandRequest(FOREIGN, stageOf("tokyo-9-1", 0, 0));
+        assertEquals(VerbOutcome.APPLIED, decide(request).outcome());
+        assertEquals(VerbOutcome.ALREADY, decide(request).outcome());
         RegionMessage other = new RegionMessage.CommandRequest(new RequestId(9, 2), stageOf("tokyo-9-2", 0, 0));
-        RegionMessage.CommandAnswer refused = decide(other);
+        RegionMessage.CommandResponse refused = decide(other);
         assertEquals(VerbOutcome.REFUSED, refused.outcome());
         assertTrue(refused.detail().contains("version 0"), refused.detail());
     }
@@ -196,9 +196,10 @@ final class FederationStateTest {
         for (Command command : refused) {
             state.received("tokyo", 1, new RegionMessage.CommandRequest(FOREIGN, command), 0, output);
             Effect.Send send = assertInstanceOf(Effect.Send.class, requests().get(0), command.toString());
-            RegionMessage.CommandAnswer answer = assertInstanceOf(RegionMessage.CommandAnswer.class, send.message());
-            assertEquals(VerbOutcome.REFUSED, answer.outcome());
-            assertTrue(!answer.detail().isEmpty());
+            RegionMessage.CommandResponse response =
+                    assertInstanceOf(RegionMessage.CommandResponse.class, send.message());
+            assertEquals(VerbOutcome.REFUSED, response.outcome());
+            assertTrue(!response.detail().isEmpty());
         }
     }
 
@@ -211,15 +212,15 @@ final class FederationStateTest {
         state.intent(movement(2, "tokyo", RolloutVerb.COMMIT), 0, output);
         state.intent(movement(3, "atlantis", RolloutVerb.RUN), 0, output);
         for (long id = 1; id <= 3; id++) {
-            RolloutEvent.Answered answer = assertInstanceOf(RolloutEvent.Answered.class, output.pollEvent());
-            assertEquals(id, answer.requestId());
-            assertEquals(VerbOutcome.REFUSED, answer.outcome());
+            RolloutEvent.Answered response = assertInstanceOf(RolloutEvent.Answered.class, output.pollEvent());
+            assertEquals(id, response.requestId());
+            assertEquals(VerbOutcome.REFUSED, response.outcome());
         }
         assertEquals(List.of(), requests());
     }
 
     @Test
-    void followsARedirectionAtOnceAndLearnsFromTheAnswer() {
+    void followsARedirectionAtOnceAndLearnsFromTheResponse() {
         state.start(TERM, view(), output);
         state.intent(movement(1, "tokyo", RolloutVerb.RUN), 0, output);
         Effect.Send first = assertInstanceOf(Effect.Send.class, requests().get(0));
@@ -227,7 +228,7 @@ final class FederationStateTest {
         RequestId id = ((RegionMessage.CommandRequest) first.message()).id();
         state.received("tokyo", 1, new RegionMessage.NotLeader(id, 3), 0, output);
         assertEquals(List.of(new Effect.Send("tokyo", 3, first.message())), requests());
-        state.received("tokyo", 3, new RegionMessage.CommandAnswer(id, VerbOutcome.APPLIED, null, ""), 0, output);
+        state.received("tokyo", 3, new RegionMessage.CommandResponse(id, VerbOutcome.APPLIED, null, ""), 0, output);
         assertEquals(new RolloutEvent.Answered(1, "tokyo", VerbOutcome.APPLIED, null, ""), output.pollEvent());
         state.intent(movement(2, "tokyo", RolloutVerb.RUN), 0, output);
         assertEquals(3, assertInstanceOf(Effect.Send.class, requests().get(0)).memberId());
@@ -262,7 +263,7 @@ final class FederationStateTest {
         assertEquals(new RolloutEvent.Answered(1, "tokyo", VerbOutcome.UNKNOWN, null, ""), output.pollEvent());
         assertEquals(Long.MAX_VALUE, state.nextDeadlineMs());
         RequestId id = ((RegionMessage.CommandRequest) first.message()).id();
-        state.received("tokyo", 2, new RegionMessage.CommandAnswer(id, VerbOutcome.APPLIED, null, ""), 5_001, output);
+        state.received("tokyo", 2, new RegionMessage.CommandResponse(id, VerbOutcome.APPLIED, null, ""), 5_001, output);
         assertNull(output.pollEvent(), "an answer comes at most once");
     }
 
@@ -270,11 +271,11 @@ final class FederationStateTest {
     void passesOverAnswersOfAnotherTermOrRegion() {
         state.start(TERM, view(), output);
         state.intent(movement(1, "tokyo", RolloutVerb.RUN), 0, output);
-        RegionMessage.CommandAnswer late =
-                new RegionMessage.CommandAnswer(new RequestId(TERM - 1, 1), VerbOutcome.APPLIED, null, "");
+        RegionMessage.CommandResponse late =
+                new RegionMessage.CommandResponse(new RequestId(TERM - 1, 1), VerbOutcome.APPLIED, null, "");
         state.received("tokyo", 1, late, 0, output);
-        RegionMessage.CommandAnswer foreign =
-                new RegionMessage.CommandAnswer(new RequestId(TERM, 1), VerbOutcome.APPLIED, null, "");
+        RegionMessage.CommandResponse foreign =
+                new RegionMessage.CommandResponse(new RequestId(TERM, 1), VerbOutcome.APPLIED, null, "");
         state.received("oslo", 1, foreign, 0, output);
         assertNull(output.pollEvent());
     }
@@ -355,7 +356,7 @@ final class FederationStateTest {
         driver.pump(0, output);
         Effect.Refused refused =
                 assertInstanceOf(Effect.Refused.class, requests().get(0));
-        assertTrue(refused.sentence().contains("on purpose"), refused.sentence());
+        assertTrue(refused.message().contains("on purpose"), refused.message());
         state.received("tokyo", 1, new RegionMessage.ViewRequest(FOREIGN, APP, ""), 0, output);
         assertInstanceOf(Effect.ReadBarrier.class, requests().get(0));
         assertEquals(Long.MAX_VALUE, driver.nextDeadlineMs());
@@ -409,15 +410,15 @@ final class FederationStateTest {
         assertInstanceOf(CommandOutcome.JobStaged.class, apply(stageOf(rolloutId, version, checkIndex)));
     }
 
-    /** The answer to Tokyo's {@code ask}. */
-    private RegionMessage.CommandAnswer decide(RegionMessage ask) {
-        state.received("tokyo", 1, ask, 0, output);
+    /** The response to Tokyo's {@code request}. */
+    private RegionMessage.CommandResponse decide(RegionMessage request) {
+        state.received("tokyo", 1, request, 0, output);
         Effect.Propose propose =
                 assertInstanceOf(Effect.Propose.class, requests().get(0));
         CommandOutcome outcome = apply(propose.command());
         state.decided(propose.token(), outcome, view(), 0, output);
         Effect.Send send = assertInstanceOf(Effect.Send.class, requests().get(0));
-        return assertInstanceOf(RegionMessage.CommandAnswer.class, send.message());
+        return assertInstanceOf(RegionMessage.CommandResponse.class, send.message());
     }
 
     private List<Effect> requests() {

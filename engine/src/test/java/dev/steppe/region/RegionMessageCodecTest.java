@@ -116,8 +116,9 @@ final class RegionMessageCodecTest {
         int headBytes = 64;
         for (RegionMessage message : messages()) {
             byte[] bytes = bytes(message);
-            Optional<RequestId> expected =
-                    message instanceof RegionMessage.CommandRequest ask ? Optional.of(ask.id()) : Optional.empty();
+            Optional<RequestId> expected = message instanceof RegionMessage.CommandRequest request
+                    ? Optional.of(request.id())
+                    : Optional.empty();
             assertEquals(
                     expected,
                     codec.commandRequestIdOf(new UnsafeBuffer(bytes), 0, Math.min(headBytes, bytes.length)),
@@ -126,9 +127,9 @@ final class RegionMessageCodecTest {
         }
     }
 
-    /** A region of the first release must be able to read an answer to its request. */
+    /** A region at level 0 must be able to read a response to its request. */
     @Test
-    void tellsThoseWhoDoNotAskForTheLevelOnlyWhatTheFirstReleaseKnew() throws MalformedBytes {
+    void tellsThoseWhoDoNotAskForTheLevelOnlyWhatLevelZeroKnew() throws MalformedBytes {
         RolloutMembership rollout = new RolloutMembership(
                 "r",
                 "a",
@@ -152,12 +153,12 @@ final class RegionMessageCodecTest {
                 1,
                 1);
         RegionView view = new RegionView("a", 1, 1, APP, 1, -1, 1, 1, 1, false, List.of("a"), deployment, 1);
-        byte[] bytes = bytes(new RegionMessage.ViewAnswer(new RequestId(7, 1), view));
+        byte[] bytes = bytes(new RegionMessage.ViewResponse(new RequestId(7, 1), view));
         RegionView basic = new RegionView(
                 "a", 1, 1, APP, 1, -1, 1, 1, 1, false, List.of("a"), deployment.withMembership(rollout.toBasic(), 1));
-        assertArrayEquals(bytes(new RegionMessage.ViewAnswer(new RequestId(7, 1), basic)), bytes);
-        RegionMessage.ViewAnswer read =
-                (RegionMessage.ViewAnswer) codec.decode(new UnsafeBuffer(bytes), 0, bytes.length);
+        assertArrayEquals(bytes(new RegionMessage.ViewResponse(new RequestId(7, 1), basic)), bytes);
+        RegionMessage.ViewResponse read =
+                (RegionMessage.ViewResponse) codec.decode(new UnsafeBuffer(bytes), 0, bytes.length);
         assertEquals(basic, read.view());
     }
 
@@ -204,10 +205,10 @@ final class RegionMessageCodecTest {
                 new RegionMessage.CommandRequest(
                         ID,
                         new Command.MoveRollout(RolloutVerb.FAIL, "tokyo-1-1", APP, 4, StatusReason.PEER, "amsterdam")),
-                new RegionMessage.ViewAnswer(ID, full),
-                new RegionMessage.ViewAnswer(ID, bare),
-                new RegionMessage.CommandAnswer(ID, VerbOutcome.APPLIED, full, ""),
-                new RegionMessage.CommandAnswer(ID, VerbOutcome.REFUSED, null, "no"),
+                new RegionMessage.ViewResponse(ID, full),
+                new RegionMessage.ViewResponse(ID, bare),
+                new RegionMessage.CommandResponse(ID, VerbOutcome.APPLIED, full, ""),
+                new RegionMessage.CommandResponse(ID, VerbOutcome.REFUSED, null, "no"),
                 new RegionMessage.NotLeader(ID, -1),
                 new RegionMessage.Hint(APP)));
         AnyRecords any = new AnyRecords(new Random(5));
@@ -217,14 +218,18 @@ final class RegionMessageCodecTest {
         return messages;
     }
 
-    /** The message as a server of this build sends it: a level is told to those who asked for it, and has no zero. */
+    /**
+     * The message as a server of this build sends it: a level is told to the regions that requested it, and has no
+     * zero.
+     */
     private static RegionMessage sent(RegionMessage any) {
-        RequestId asked = new RequestId(7, RequestId.READS_LEVELS + 1);
-        if (any instanceof RegionMessage.ViewAnswer answer) {
-            return new RegionMessage.ViewAnswer(asked, levelled(answer.view()));
+        RequestId requested = new RequestId(7, RequestId.READS_LEVELS + 1);
+        if (any instanceof RegionMessage.ViewResponse response) {
+            return new RegionMessage.ViewResponse(requested, levelled(response.view()));
         }
-        if (any instanceof RegionMessage.CommandAnswer answer && answer.view() != null) {
-            return new RegionMessage.CommandAnswer(asked, answer.outcome(), levelled(answer.view()), answer.detail());
+        if (any instanceof RegionMessage.CommandResponse reply && reply.view() != null) {
+            return new RegionMessage.CommandResponse(
+                    requested, reply.outcome(), levelled(reply.view()), reply.detail());
         }
         return any;
     }

@@ -19,7 +19,7 @@ final class ArchiveOffTest {
     private Path directory;
 
     @Test
-    void deletesOldRowsAndRefusesToKeepThemWithASentence() throws Exception {
+    void deletesOldRowsAndRefusesToKeepThemWithAMessage() throws Exception {
         try (PluginlessLoader loader = new PluginlessLoader(LIBRARY)) {
             assertThrows(
                     ClassNotFoundException.class, () -> loader.loadClass("net.openhft.chronicle.map.ChronicleMap"));

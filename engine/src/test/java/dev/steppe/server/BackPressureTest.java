@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Under overload every request gets an answer, and none waits for ever. */
+/** Under overload every request gets a response, and none waits for ever. */
 final class BackPressureTest {
     private static final int ASKED = 80_000;
 
@@ -25,16 +25,16 @@ final class BackPressureTest {
     @Test
     void answersBusyWhenQueuesAreFullAndLosesNothing() throws Exception {
         try (Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED))) {
-            List<CompletableFuture<EngineAnswer>> answers = new ArrayList<>();
+            List<CompletableFuture<EngineAnswer>> responses = new ArrayList<>();
             for (int i = 0; i < ASKED; i++) { // No agent runs meanwhile: every queue fills.
-                answers.add(engine.register(ServerFixture.node("n" + i)));
+                responses.add(engine.register(ServerFixture.node("n" + i)));
             }
-            assertInstanceOf(EngineAnswer.Busy.class, answers.get(ASKED - 1).getNow(null), "told at once");
+            assertInstanceOf(EngineAnswer.Busy.class, responses.get(ASKED - 1).getNow(null), "told at once");
             int acceptedCount = 0;
             for (int i = 0; i < ASKED; i++) {
-                EngineAnswer answer = ServerFixture.drive(engine, answers.get(i));
-                boolean accepted = answer instanceof EngineAnswer.Accepted;
-                assertTrue(accepted || answer instanceof EngineAnswer.Busy, answer.toString());
+                EngineAnswer response = ServerFixture.drive(engine, responses.get(i));
+                boolean accepted = response instanceof EngineAnswer.Accepted;
+                assertTrue(accepted || response instanceof EngineAnswer.Busy, response.toString());
                 assertEquals(accepted, engine.view().node("n" + i).isPresent(), "n" + i);
                 acceptedCount += accepted ? 1 : 0;
             }

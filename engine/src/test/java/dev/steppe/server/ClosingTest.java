@@ -83,17 +83,17 @@ final class ClosingTest {
             Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.SHARED));
             CountDownLatch asking = new CountDownLatch(200);
             List<CompletableFuture<?>> futures = new ArrayList<>();
-            Thread asker = new Thread(() -> {
+            Thread requester = new Thread(() -> {
                 for (int i = 0; i < 5_000; i++) {
                     futures.add(engine.settled(KEY));
                     futures.add(engine.stop(KEY));
                     asking.countDown();
                 }
             });
-            asker.start();
+            requester.start();
             asking.await();
             engine.close();
-            asker.join();
+            requester.join();
             assertTrue(futures.stream().allMatch(CompletableFuture::isDone), "a future has no end");
         }
     }
@@ -105,7 +105,7 @@ final class ClosingTest {
         try (RegionServer server = ServerFixture.server(directory, layout, ServerWorld.real())) {
             boolean taken = server.ask(
                     new GatewayMessage.Beat(1, List.of()),
-                    answer -> refusal.complete(assertThrows(IllegalStateException.class, server::close)));
+                    response -> refusal.complete(assertThrows(IllegalStateException.class, server::close)));
             assertTrue(taken);
             while (layout == ThreadLayout.INVOKED && !refusal.isDone()) {
                 server.doWork();
@@ -118,26 +118,26 @@ final class ClosingTest {
     @ParameterizedTest
     @EnumSource(ThreadLayout.class)
     void answersUnprocessedRequestsOnce(ThreadLayout layout) throws Exception {
-        List<GatewayMessage.Answer> answers = Collections.synchronizedList(new ArrayList<>());
+        List<GatewayMessage.Answer> responses = Collections.synchronizedList(new ArrayList<>());
         int takenCount = 0;
         try (RegionServer server = ServerFixture.server(directory, layout, ServerWorld.real())) {
             for (int i = 0; i < 3_000; i++) {
                 Command command = new Command.RegisterNodes(List.of(ServerFixture.node("n" + i)));
-                takenCount += server.ask(new GatewayMessage.Propose(i, command), answers::add) ? 1 : 0;
+                takenCount += server.ask(new GatewayMessage.Propose(i, command), responses::add) ? 1 : 0;
             }
         }
         assertEquals(3_000, takenCount);
         assertEquals(
                 3_000,
-                answers.stream()
+                responses.stream()
                         .mapToLong(GatewayMessage.Answer::requestId)
                         .distinct()
                         .count());
-        assertEquals(3_000, answers.size());
+        assertEquals(3_000, responses.size());
     }
 
     @Test
-    void refusesAbsurdRequestsWithASentenceAndContinues() throws Exception {
+    void refusesAbsurdRequestsWithAMessageAndContinues() throws Exception {
         String longName = "x".repeat(100_000);
         try (Engine engine = Engine.open(EngineConfig.in(directory))) {
             assertRefused(engine.register(ServerFixture.node(longName)), "Nodes[0].ID");
@@ -157,9 +157,9 @@ final class ClosingTest {
         }
     }
 
-    private static void assertRefused(CompletableFuture<EngineAnswer> answer, String sentence) {
-        EngineAnswer.Refused refused = assertInstanceOf(EngineAnswer.Refused.class, answer.join());
-        assertTrue(refused.sentence().startsWith(sentence), refused.sentence().substring(0, 20));
+    private static void assertRefused(CompletableFuture<EngineAnswer> response, String message) {
+        EngineAnswer.Refused refused = assertInstanceOf(EngineAnswer.Refused.class, response.join());
+        assertTrue(refused.sentence().startsWith(message), refused.sentence().substring(0, 20));
     }
 
     @ParameterizedTest

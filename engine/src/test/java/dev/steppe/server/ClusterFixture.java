@@ -78,7 +78,7 @@ final class ClusterFixture implements AutoCloseable {
     Engine follower() {
         int leaderId = leaderId();
         return engines.entrySet().stream()
-                .filter(one -> one.getKey() != leaderId)
+                .filter(entry -> entry.getKey() != leaderId)
                 .findFirst()
                 .orElseThrow()
                 .getValue();

@@ -38,8 +38,8 @@ final class ClusterTest {
     @TempDir
     private Path directory;
 
-    static EngineAnswer.Accepted must(CompletableFuture<EngineAnswer> answer) {
-        EngineAnswer given = answer.join();
+    static EngineAnswer.Accepted must(CompletableFuture<EngineAnswer> response) {
+        EngineAnswer given = response.join();
         return assertInstanceOf(EngineAnswer.Accepted.class, given, given::toString);
     }
 
@@ -104,7 +104,7 @@ final class ClusterTest {
             assertEquals(
                     List.of("1 true false", "2 true false", "4 true true"),
                     members.stream()
-                            .map(one -> one.id() + " " + one.isVoter() + " " + one.isLeader())
+                            .map(member -> member.id() + " " + member.isVoter() + " " + member.isLeader())
                             .toList());
             cluster.engine(2).settled(JobKey.of("parent")).join();
             load.verify(cluster.engine(2).view());
@@ -132,15 +132,15 @@ final class ClusterTest {
             BlockingQueue<String> threads = new LinkedBlockingQueue<>();
             engine.watch(0, change -> threads.add(Thread.currentThread().getName()));
             assertEquals("mine", threads.take());
-            CountDownLatch asked = new CountDownLatch(1);
-            callbacks.execute(() -> awaitQuietly(asked));
+            CountDownLatch requested = new CountDownLatch(1);
+            callbacks.execute(() -> awaitQuietly(requested));
             List<CompletableFuture<?>> futures = List.of(
                     engine.register(ServerFixture.node("n1")), engine.settled(JobKey.of("none")), engine.members());
             for (CompletableFuture<?> future : futures) {
                 CompletableFuture<Void> unused =
                         future.thenRun(() -> threads.add(Thread.currentThread().getName()));
             }
-            asked.countDown();
+            requested.countDown();
             for (int i = 0; i < futures.size(); i++) {
                 assertEquals("mine", threads.take());
             }

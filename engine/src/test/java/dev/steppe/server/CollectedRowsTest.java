@@ -101,9 +101,10 @@ final class CollectedRowsTest {
             ServerFixture.driveUntil(
                     engine::doWork, () -> engine.view().allocations(key).isEmpty());
             assertEquals(COUNT, running.size());
-            for (Allocation one : running) {
+            for (Allocation allocation : running) {
                 assertEquals(
-                        one.slot(), engine.findCollected(one.id()).orElseThrow().slot());
+                        allocation.slot(),
+                        engine.findCollected(allocation.id()).orElseThrow().slot());
             }
         }
     }

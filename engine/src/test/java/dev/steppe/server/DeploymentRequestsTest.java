@@ -45,12 +45,12 @@ final class DeploymentRequestsTest {
         engine.close();
     }
 
-    private void accepted(CompletableFuture<EngineAnswer> answer) {
-        assertInstanceOf(EngineAnswer.Accepted.class, ServerFixture.drive(engine, answer));
+    private void accepted(CompletableFuture<EngineAnswer> response) {
+        assertInstanceOf(EngineAnswer.Accepted.class, ServerFixture.drive(engine, response));
     }
 
-    private String refusal(CompletableFuture<EngineAnswer> answer) {
-        return assertInstanceOf(EngineAnswer.Refused.class, ServerFixture.drive(engine, answer))
+    private String refusal(CompletableFuture<EngineAnswer> response) {
+        return assertInstanceOf(EngineAnswer.Refused.class, ServerFixture.drive(engine, response))
                 .sentence();
     }
 
@@ -66,8 +66,9 @@ final class DeploymentRequestsTest {
     }
 
     private void setAllHealthy() {
-        for (Allocation one : ServerFixture.drive(engine, engine.settled(KEY)).running()) {
-            accepted(engine.setHealth(one.id(), Health.HEALTHY));
+        for (Allocation allocation :
+                ServerFixture.drive(engine, engine.settled(KEY)).running()) {
+            accepted(engine.setHealth(allocation.id(), Health.HEALTHY));
         }
     }
 
@@ -102,8 +103,8 @@ final class DeploymentRequestsTest {
             assertTrue(round < 10_000, () -> "still " + newest());
         }
         assertTrue(engine.view().allocations(KEY).stream()
-                .filter(one -> !one.isTerminal())
-                .allMatch(one -> one.origin().jobVersion() == 1));
+                .filter(allocation -> !allocation.isTerminal())
+                .allMatch(allocation -> allocation.origin().jobVersion() == 1));
     }
 
     @Test
@@ -125,10 +126,10 @@ final class DeploymentRequestsTest {
         submit(version(500));
         setAllHealthy();
         driveUntil(DeploymentStatus.SUCCESSFUL);
-        for (CompletableFuture<EngineAnswer> answer :
+        for (CompletableFuture<EngineAnswer> response :
                 List.of(engine.promote(KEY), engine.pause(KEY), engine.resume(KEY), engine.fail(KEY))) {
-            String sentence = refusal(answer);
-            assertTrue(sentence.startsWith("job default/hello has no open deployment"), sentence);
+            String message = refusal(response);
+            assertTrue(message.startsWith("job default/hello has no open deployment"), message);
         }
     }
 

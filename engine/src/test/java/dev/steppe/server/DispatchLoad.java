@@ -29,7 +29,7 @@ final class DispatchLoad {
     private static final String NUMBER = "number";
 
     final Semaphore accepted = new Semaphore(0);
-    private final Map<String, EngineAnswer> answers = new ConcurrentHashMap<>();
+    private final Map<String, EngineAnswer> responses = new ConcurrentHashMap<>();
     private final AtomicInteger nextNumber = new AtomicInteger();
     private final List<CompletableFuture<Void>> ends = new ArrayList<>();
     private volatile boolean isStopped;
@@ -62,16 +62,16 @@ final class DispatchLoad {
         String number = "" + nextNumber.getAndIncrement();
         CompletableFuture<EngineAnswer> unused = engine.dispatch(
                         PARENT, new TreeMap<>(Map.of(NUMBER, number)), new byte[0])
-                .whenCompleteAsync((answer, fault) -> {
-                    answers.put(number, answer);
-                    if (answer instanceof EngineAnswer.Accepted) {
+                .whenCompleteAsync((response, fault) -> {
+                    responses.put(number, response);
+                    if (response instanceof EngineAnswer.Accepted) {
                         accepted.release();
                     }
                     next(engine, end);
                 });
     }
 
-    /** Waits for the last answers. */
+    /** Waits for the last responses. */
     void stop() {
         isStopped = true;
         ends.forEach(CompletableFuture::join);
@@ -85,16 +85,16 @@ final class DispatchLoad {
                 children.merge(job.spec().meta().get(NUMBER), 1, Integer::sum);
             }
         }
-        answers.forEach((number, answer) -> {
+        responses.forEach((number, response) -> {
             int count = children.getOrDefault(number, 0);
-            if (answer instanceof EngineAnswer.Accepted) {
+            if (response instanceof EngineAnswer.Accepted) {
                 assertEquals(1, count, () -> "children of request " + number);
-            } else if (answer instanceof EngineAnswer.Unknown) {
+            } else if (response instanceof EngineAnswer.Unknown) {
                 assertTrue(count <= 1, () -> "children of request " + number + ": " + count);
             } else {
-                assertEquals(0, count, () -> "children of request " + number + ", which was answered " + answer);
+                assertEquals(0, count, () -> "children of request " + number + ", which was answered " + response);
             }
         });
-        assertTrue(answers.keySet().containsAll(children.keySet()));
+        assertTrue(responses.keySet().containsAll(children.keySet()));
     }
 }

@@ -83,12 +83,12 @@ final class EmbeddedEngineTest {
 
     @Test
     void twoEnginesInOneProcessDoNotTouch() throws Exception {
-        try (Engine one = Engine.open(EngineConfig.in(directory.resolve("one")));
-                Engine two = Engine.open(EngineConfig.in(directory.resolve("two")))) {
-            ServerFixture.placeThree(one, KEY);
-            two.register(ServerFixture.node("m1")).join();
-            assertTrue(two.view().job(KEY).isEmpty());
-            assertTrue(one.view().node("m1").isEmpty());
+        try (Engine first = Engine.open(EngineConfig.in(directory.resolve("one")));
+                Engine second = Engine.open(EngineConfig.in(directory.resolve("two")))) {
+            ServerFixture.placeThree(first, KEY);
+            second.register(ServerFixture.node("m1")).join();
+            assertTrue(second.view().job(KEY).isEmpty());
+            assertTrue(first.view().node("m1").isEmpty());
             assertThrows(OperatingFault.class, () -> Engine.open(EngineConfig.in(directory.resolve("one"))));
         }
     }
@@ -229,10 +229,11 @@ final class EmbeddedEngineTest {
     }
 
     @Test
-    void unknownRegionIsRefusedWithASentence() throws Exception {
+    void unknownRegionIsRefusedWithAMessage() throws Exception {
         try (Engine engine = Engine.open(EngineConfig.in(directory))) {
-            EngineAnswer answer = engine.submit(ServerFixture.twoRegionJob(KEY)).join();
-            EngineAnswer.Refused refused = assertInstanceOf(EngineAnswer.Refused.class, answer);
+            EngineAnswer response =
+                    engine.submit(ServerFixture.twoRegionJob(KEY)).join();
+            EngineAnswer.Refused refused = assertInstanceOf(EngineAnswer.Refused.class, response);
             assertTrue(refused.sentence().contains("other"), refused.sentence());
             assertTrue(engine.view().job(KEY).isEmpty());
         }

@@ -101,11 +101,11 @@ final class EngineFaultTest {
     }
 
     /**
-     * Calls {@code action} with the answer to a request, unguarded: {@link RegionServer#ask} would catch exceptions.
+     * Calls {@code action} with the response to a request, unguarded: {@link RegionServer#ask} would catch exceptions.
      */
     private void runOnLeaderAgent(Runnable action) {
-        GatewayMessage.Ask ask = new GatewayMessage.Beat(0, List.of());
-        server.post(new LeaderMessage.Request(ask, false, answer -> action.run()));
+        GatewayMessage.Ask request = new GatewayMessage.Beat(0, List.of());
+        server.post(new LeaderMessage.Request(request, false, response -> action.run()));
     }
 
     /** Throws on the leader agent. */
@@ -131,12 +131,12 @@ final class EngineFaultTest {
             CompletableFuture<EngineAnswer> registered = engine.register(ServerFixture.node("n1"));
             assertInstanceOf(EngineAnswer.Accepted.class, isInvoked ? await(registered) : registered.join());
 
-            CountDownLatch asked = new CountDownLatch(isInvoked ? 0 : 1);
-            runOnLeaderAgent(() -> awaitQuietly(asked));
+            CountDownLatch requested = new CountDownLatch(isInvoked ? 0 : 1);
+            runOnLeaderAgent(() -> awaitQuietly(requested));
             fail(thrown);
             CompletableFuture<EngineAnswer> open = engine.submit(ServerFixture.job(KEY, 1));
             CompletableFuture<Placements> settled = engine.settled(KEY);
-            asked.countDown();
+            requested.countDown();
             if (isInvoked) {
                 engine.doWork();
                 assertEquals(0, engine.doWork());
@@ -211,14 +211,14 @@ final class EngineFaultTest {
         open(ThreadLayout.DEDICATED, world, faults::add);
         engine.register(ServerFixture.node("n1")).join();
         isBroken[0] = true;
-        CompletableFuture<EngineAnswer> answer = engine.register(ServerFixture.node("n2"));
+        CompletableFuture<EngineAnswer> response = engine.register(ServerFixture.node("n2"));
         applying.await(); // The leader agent may still have to propose it.
         runOnLeaderAgent(() -> {
             hanging.countDown();
             awaitQuietly(device);
         });
         assertFalse(faults.take().isDirectoryFree());
-        assertInstanceOf(EngineAnswer.Unknown.class, answer.join());
+        assertInstanceOf(EngineAnswer.Unknown.class, response.join());
         device.countDown();
         engine.close();
         open(ThreadLayout.SHARED, ServerWorld.real(), faults::add);
@@ -234,12 +234,12 @@ final class EngineFaultTest {
         TreeMap<String, String> meta = new TreeMap<>(Map.of("notes", "x".repeat(30_000)));
         boolean hasEnded = false;
         for (int i = 0; !hasEnded; i++) {
-            List<CompletableFuture<EngineAnswer>> answers = new ArrayList<>();
+            List<CompletableFuture<EngineAnswer>> responses = new ArrayList<>();
             for (int k = 0; k < 32; k++) {
                 Job job = ServerFixture.job(JobKey.of("j" + i + "-" + k), 1);
-                answers.add(engine.submit(job.withPlace(job.datacenters(), meta)));
+                responses.add(engine.submit(job.withPlace(job.datacenters(), meta)));
             }
-            hasEnded = answers.stream().anyMatch(answer -> answer.join() instanceof EngineAnswer.Unknown);
+            hasEnded = responses.stream().anyMatch(response -> response.join() instanceof EngineAnswer.Unknown);
         }
         assertInstanceOf(OperatingFault.class, faults.take().cause());
     }
@@ -249,7 +249,7 @@ final class EngineFaultTest {
         open(ThreadLayout.SHARED, ServerWorld.real(), faults::add);
         CountDownLatch called = new CountDownLatch(2);
         for (Error thrown : List.of(new AssertionError("mine"), new StackOverflowError("mine"))) {
-            while (!server.ask(new GatewayMessage.Beat(1, List.of("n1")), answer -> {
+            while (!server.ask(new GatewayMessage.Beat(1, List.of("n1")), response -> {
                 called.countDown();
                 throw thrown;
             })) {
@@ -265,7 +265,7 @@ final class EngineFaultTest {
         CompletionException wrapped = assertThrows(
                 CompletionException.class,
                 () -> engine.register(ServerFixture.node("n1"))
-                        .thenApply(answer -> {
+                        .thenApply(response -> {
                             throw new IllegalStateException("mine");
                         })
                         .join());
@@ -280,23 +280,23 @@ final class EngineFaultTest {
     @Test
     void endsOneServerOfAProcessAndAnswersWhoeverAskedIt() throws Exception {
         BlockingQueue<String> told = new LinkedBlockingQueue<>();
-        ServerWorld world = ServerWorld.real().with((exitCode, sentence, cause) -> told.add(exitCode + " " + sentence));
+        ServerWorld world = ServerWorld.real().with((exitCode, message, cause) -> told.add(exitCode + " " + message));
         open(ThreadLayout.SHARED, world, faults::add);
         try (RegionServer other = ServerFixture.server(folder.resolve("other"), ThreadLayout.SHARED, world)) {
-            BlockingQueue<GatewayMessage.Answer> answers = new LinkedBlockingQueue<>();
-            CountDownLatch asked = new CountDownLatch(1);
-            runOnLeaderAgent(() -> awaitQuietly(asked));
+            BlockingQueue<GatewayMessage.Answer> responses = new LinkedBlockingQueue<>();
+            CountDownLatch requested = new CountDownLatch(1);
+            runOnLeaderAgent(() -> awaitQuietly(requested));
             fail(new IllegalStateException("no such luck"));
-            assertTrue(server.ask(new GatewayMessage.Beat(7, List.of("n1")), answers::add));
-            asked.countDown();
-            String sentence = "an agent failed: java.lang.IllegalStateException: no such luck";
-            assertEquals("70 " + sentence, told.take());
-            assertEquals(new GatewayMessage.Unknown(7, sentence), answers.take());
-            assertEquals(sentence, server.fault());
+            assertTrue(server.ask(new GatewayMessage.Beat(7, List.of("n1")), responses::add));
+            requested.countDown();
+            String message = "an agent failed: java.lang.IllegalStateException: no such luck";
+            assertEquals("70 " + message, told.take());
+            assertEquals(new GatewayMessage.Unknown(7, message), responses.take());
+            assertEquals(message, server.fault());
             assertFalse(server.isRunning());
             assertTrue(other.isRunning());
-            assertTrue(other.ask(new GatewayMessage.Beat(8, List.of("n1")), answers::add));
-            assertEquals(8, answers.take().requestId());
+            assertTrue(other.ask(new GatewayMessage.Beat(8, List.of("n1")), responses::add));
+            assertEquals(8, responses.take().requestId());
             assertEquals(List.of(), List.copyOf(told));
         }
     }
@@ -316,9 +316,9 @@ final class EngineFaultTest {
         });
         interrupting.start();
         for (int i = 0; i < 100; i++) {
-            CompletableFuture<EngineAnswer> answer = engine.submit(ServerFixture.job(JobKey.of("j" + i), 1));
-            ServerFixture.driveUntil(engine::doWork, answer::isDone);
-            assertInstanceOf(EngineAnswer.Accepted.class, answer.getNow(null));
+            CompletableFuture<EngineAnswer> response = engine.submit(ServerFixture.job(JobKey.of("j" + i), 1));
+            ServerFixture.driveUntil(engine::doWork, response::isDone);
+            assertInstanceOf(EngineAnswer.Accepted.class, response.getNow(null));
         }
         assertTrue(Thread.currentThread().isInterrupted(), "it is its owner's to see");
         engine.close();

@@ -59,8 +59,8 @@ final class EngineRequestsTest {
         engine.close();
     }
 
-    private <T> T drive(CompletableFuture<T> answer) {
-        return ServerFixture.drive(engine, answer);
+    private <T> T drive(CompletableFuture<T> response) {
+        return ServerFixture.drive(engine, response);
     }
 
     @Test

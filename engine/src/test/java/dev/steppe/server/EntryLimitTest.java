@@ -38,7 +38,7 @@ final class EntryLimitTest {
     private static final int GPUS_OF_ALLOCATION = 8;
     private static final int ALLOCATION_COUNT = 3_200;
     /** Only reached if the test fails. */
-    private static final long PATIENCE_S = 60;
+    private static final long TIMEOUT_S = 60;
 
     @TempDir
     private Path directory;
@@ -65,16 +65,16 @@ final class EntryLimitTest {
 
     private static Placements settled(Engine engine, String jobId) {
         return engine.settled(JobKey.of(jobId))
-                .orTimeout(PATIENCE_S, TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT_S, TimeUnit.SECONDS)
                 .join();
     }
 
     private static void register(Engine engine) {
-        List<CompletableFuture<EngineAnswer>> answers = new ArrayList<>();
+        List<CompletableFuture<EngineAnswer>> responses = new ArrayList<>();
         for (int i = 0; i < ALLOCATION_COUNT * GPUS_OF_ALLOCATION / GPUS_OF_NODE; i++) {
-            answers.add(engine.register(node("n" + i)));
+            responses.add(engine.register(node("n" + i)));
         }
-        answers.forEach(answer -> assertInstanceOf(EngineAnswer.Accepted.class, answer.join()));
+        responses.forEach(response -> assertInstanceOf(EngineAnswer.Accepted.class, response.join()));
     }
 
     /** A node with GPUs, whose ids have the usual length. */

@@ -119,7 +119,7 @@ final class LiveSchedulingTest {
         assertEquals(3, settled().running().size());
         List<AllocationReport> ended = engine.view().allocations(KEY).stream()
                 .filter(Allocation::isServerTerminal)
-                .map(one -> new AllocationReport(one.id(), ClientStatus.COMPLETE, Health.UNKNOWN))
+                .map(allocation -> new AllocationReport(allocation.id(), ClientStatus.COMPLETE, Health.UNKNOWN))
                 .toList();
         assertEquals(movingCount, ended.size());
         did(engine.report(drained, ended));
@@ -227,11 +227,11 @@ final class LiveSchedulingTest {
         SchedulerConfig.Preemption none = SchedulerConfig.DEFAULT.preemption();
         did(engine.configure(new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, none, false, false, true)));
         submit(job(1, JobType.SERVICE));
-        CompletableFuture<Placements> answer = engine.settled(KEY);
+        CompletableFuture<Placements> response = engine.settled(KEY);
         pass(1_000);
-        assertTrue(!answer.isDone());
+        assertTrue(!response.isDone());
         did(engine.configure(SchedulerConfig.DEFAULT));
-        assertEquals(1, drive(answer).running().size());
+        assertEquals(1, drive(response).running().size());
         did(engine.configure(new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, none, false, true, false)));
         assertInstanceOf(EngineAnswer.Refused.class, drive(engine.submit(job(2, JobType.SERVICE))));
     }
@@ -325,7 +325,7 @@ final class LiveSchedulingTest {
 
     private SortedSet<String> nodes() {
         TreeSet<String> nodes = new TreeSet<>();
-        settled().running().forEach(one -> nodes.add(one.nodeId()));
+        settled().running().forEach(allocation -> nodes.add(allocation.nodeId()));
         return nodes;
     }
 
@@ -336,8 +336,8 @@ final class LiveSchedulingTest {
     }
 
     private void reportAll(ClientStatus client, Health health) {
-        for (Allocation one : settled().running()) {
-            did(engine.report(one.nodeId(), List.of(new AllocationReport(one.id(), client, health))));
+        for (Allocation allocation : settled().running()) {
+            did(engine.report(allocation.nodeId(), List.of(new AllocationReport(allocation.id(), client, health))));
         }
     }
 

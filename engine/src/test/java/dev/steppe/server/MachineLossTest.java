@@ -40,13 +40,15 @@ final class MachineLossTest {
         try (RegionServer server = ServerFixture.server(directory, ThreadLayout.INVOKED, world, 1, HEARTBEAT_MS)) {
             drive(server, () -> server.status().indexes().appliedIndex() > 0);
             tell(server, new Command.RegisterNodes(List.of(ServerFixture.node("n1"), ServerFixture.node("n2"))));
-            ask(server, new GatewayMessage.Submit(nextRequestId++, ServerFixture.job(KEY, 4), Command.ANY_INDEX, 0));
+            request(
+                    server,
+                    new GatewayMessage.Submit(nextRequestId++, ServerFixture.job(KEY, 4), Command.ANY_INDEX, 0));
             drive(server, () -> live(server).size() == 4);
             String silent = live(server).get(0).nodeId();
             String heard = silent.equals("n1") ? "n2" : "n1";
             for (int beat = 0; beat < 6; beat++) {
                 clock.advanceNs(TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MS / 2));
-                ask(server, new GatewayMessage.Beat(nextRequestId++, List.of(heard)));
+                request(server, new GatewayMessage.Beat(nextRequestId++, List.of(heard)));
                 for (int round = 0; round < 200; round++) {
                     server.doWork();
                 }
@@ -57,8 +59,8 @@ final class MachineLossTest {
                     server,
                     () -> live(server).size() == 4
                             && live(server).stream()
-                                    .allMatch(one -> one.nodeId().equals(heard)));
-            ask(server, new GatewayMessage.Beat(nextRequestId++, List.of(silent, "stranger")));
+                                    .allMatch(allocation -> allocation.nodeId().equals(heard)));
+            request(server, new GatewayMessage.Beat(nextRequestId++, List.of(silent, "stranger")));
             drive(server, () -> server.view().node(silent).status() == NodeStatus.READY);
         }
         assertEquals(List.of(), halts.halts());
@@ -78,9 +80,9 @@ final class MachineLossTest {
                 server.doWork();
             }
             for (int i = 0; i < 1_600; i++) {
-                ask(server, new GatewayMessage.Sync(nextRequestId++, List.of("n1")));
+                request(server, new GatewayMessage.Sync(nextRequestId++, List.of("n1")));
             }
-            ask(server, new GatewayMessage.Beat(nextRequestId++, List.of("n1")));
+            request(server, new GatewayMessage.Beat(nextRequestId++, List.of("n1")));
             clock.advanceNs(TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MS / 2));
             drive(server, () -> server.view().node("n2").status() == NodeStatus.DOWN);
             for (int round = 0; round < 200; round++) {
@@ -91,16 +93,16 @@ final class MachineLossTest {
     }
 
     private void tell(RegionServer server, Command command) {
-        ask(server, new GatewayMessage.Propose(nextRequestId++, command));
+        request(server, new GatewayMessage.Propose(nextRequestId++, command));
     }
 
-    private static void ask(RegionServer server, GatewayMessage.Ask ask) {
-        assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(ask, true, answer -> {})));
+    private static void request(RegionServer server, GatewayMessage.Ask request) {
+        assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(request, true, response -> {})));
     }
 
     private static List<Allocation> live(RegionServer server) {
         return server.view().allocationsOfJob(KEY).stream()
-                .filter(one -> !one.isTerminal())
+                .filter(allocation -> !allocation.isTerminal())
                 .toList();
     }
 

@@ -51,7 +51,7 @@ final class MisuseTest {
     private Engine engine;
 
     /** A call with a null argument, and the expected message. */
-    private record Mistake(String sentence, Executable call) {}
+    private record Mistake(String message, Executable call) {}
 
     @BeforeEach
     void open() throws Exception {
@@ -68,9 +68,9 @@ final class MisuseTest {
     @TestFactory
     Stream<DynamicTest> refusesEachNullAtTheCallAndGoesOn() {
         return mistakes()
-                .map(mistake -> DynamicTest.dynamicTest(mistake.sentence(), () -> {
+                .map(mistake -> DynamicTest.dynamicTest(mistake.message(), () -> {
                     NullPointerException refusal = assertThrows(NullPointerException.class, mistake.call());
-                    assertEquals(mistake.sentence() + " must not be null", refusal.getMessage());
+                    assertEquals(mistake.message() + " must not be null", refusal.getMessage());
                     assertInstanceOf(
                             EngineAnswer.Accepted.class,
                             ServerFixture.drive(engine, engine.register(ServerFixture.node("n1"))));
@@ -170,7 +170,7 @@ final class MisuseTest {
     }
 
     @Test
-    void refusesASecondDriverWithASentence() throws Exception {
+    void refusesASecondDriverWithAMessage() throws Exception {
         ConcurrentLinkedQueue<Throwable> thrown = new ConcurrentLinkedQueue<>();
         Thread second = new Thread(engine::doWork, "second");
         second.setUncaughtExceptionHandler((thread, cause) -> thrown.add(cause));

@@ -25,10 +25,10 @@ final class NewRegionTest {
         ServerWorld world = ServerWorld.real().with(null, views::add);
         try (RegionServer server = ServerFixture.server(directory, ThreadLayout.INVOKED, world)) {
             Command register = new Command.RegisterNodes(List.of(ServerFixture.node("n1")));
-            CompletableFuture<GatewayMessage.Answer> answer =
+            CompletableFuture<GatewayMessage.Answer> response =
                     server.request(id -> new GatewayMessage.Propose(id, register));
-            ServerFixture.driveUntil(server::doWork, answer::isDone);
-            assertInstanceOf(GatewayMessage.Accepted.class, answer.join());
+            ServerFixture.driveUntil(server::doWork, response::isDone);
+            assertInstanceOf(GatewayMessage.Accepted.class, response.join());
         }
         StateView first =
                 views.stream().filter(view -> view.nodeCount() > 0).findFirst().orElseThrow();

@@ -124,8 +124,8 @@ final class NullMembersTest {
         for (int i = 0; i < members.length; i++) {
             if (members[i].getAnnotatedType() instanceof AnnotatedParameterizedType many) {
                 for (var element : many.getAnnotatedActualTypeArguments()) {
-                    if (element.getType() instanceof Class<?> one) {
-                        sample(one);
+                    if (element.getType() instanceof Class<?> elementType) {
+                        sample(elementType);
                     }
                 }
             }

@@ -158,8 +158,9 @@ final class OddRowsTest {
         for (Command sample : samples()) {
             written.add(sample.getClass());
             List<Change<Command>> rows = new ArrayList<>();
-            for (Change<? extends Record> one : extremes.of((Record) sample)) {
-                rows.add(new Change<>(sample.getClass().getSimpleName() + " " + one.member(), (Command) one.value()));
+            for (Change<? extends Record> change : extremes.of((Record) sample)) {
+                rows.add(new Change<>(
+                        sample.getClass().getSimpleName() + " " + change.member(), (Command) change.value()));
             }
             // Jobs and nodes are added under new names; other rows change existing ones.
             boolean isOfMany = sample instanceof Command.SubmitJob || sample instanceof Command.RegisterNodes;

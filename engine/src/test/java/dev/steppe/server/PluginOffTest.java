@@ -38,12 +38,12 @@ final class PluginOffTest {
     }
 
     @Test
-    void refusesAMultiRegionJobWithASentence() throws Exception {
+    void refusesAMultiRegionJobWithAMessage() throws Exception {
         assertTrue(
                 run(Thread.currentThread().getContextClassLoader()).contains("other"), "with the plugin it is asked");
         try (PluginlessLoader loader = new PluginlessLoader()) {
-            String sentence = run(loader);
-            assertTrue(sentence.startsWith("no rollout watcher is on the class path"), sentence);
+            String message = run(loader);
+            assertTrue(message.startsWith("no rollout watcher is on the class path"), message);
         }
     }
 

@@ -19,12 +19,13 @@ final class PluginlessProgram implements Callable<String> {
     public String call() throws Exception {
         JobKey key = JobKey.of("two");
         try (Engine engine = Engine.open(EngineConfig.in(directory))) {
-            EngineAnswer answer = engine.submit(ServerFixture.twoRegionJob(key)).join();
-            if (answer instanceof EngineAnswer.Refused refused
+            EngineAnswer response =
+                    engine.submit(ServerFixture.twoRegionJob(key)).join();
+            if (response instanceof EngineAnswer.Refused refused
                     && engine.view().job(key).isEmpty()) {
                 return refused.sentence();
             }
-            return "not refused: " + answer;
+            return "not refused: " + response;
         }
     }
 }

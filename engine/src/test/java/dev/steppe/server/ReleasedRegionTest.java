@@ -62,9 +62,9 @@ final class ReleasedRegionTest {
             ServerFixture.driveUntil(server::doWork, () -> server.view().level() == ApplyRule.NEWEST_LEVEL);
             // Applied after all that the leader has proposed along with the level.
             Command register = new Command.RegisterNodes(List.of(ServerFixture.node("n1")));
-            CompletableFuture<?> answer = server.request(id -> new GatewayMessage.Propose(id, register));
+            CompletableFuture<?> response = server.request(id -> new GatewayMessage.Propose(id, register));
             ServerFixture.driveUntil(
-                    server::doWork, () -> answer.isDone() && server.view().nodeCount() == 1);
+                    server::doWork, () -> response.isDone() && server.view().nodeCount() == 1);
             assertEquals(ReservationConfig.OFF, QueueSettings.of(server.view()).region());
         }
     }

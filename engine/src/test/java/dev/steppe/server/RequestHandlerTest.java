@@ -66,27 +66,27 @@ final class RequestHandlerTest {
         server.close();
     }
 
-    private Answer answer(Ask ask, boolean remote) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(ask, remote, answer::complete)));
-        ServerFixture.driveUntil(server::doWork, answer::isDone);
-        return answer.join();
+    private Answer answer(Ask request, boolean remote) {
+        CompletableFuture<Answer> response = new CompletableFuture<>();
+        assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(request, remote, response::complete)));
+        ServerFixture.driveUntil(server::doWork, response::isDone);
+        return response.join();
     }
 
     /** Runs until the job is placed and nothing more is written about it. */
     private void settle() {
         while (server.view().allocationsOfJob(KEY).isEmpty()
                 || server.view().evaluationsOfJob(KEY).stream()
-                        .anyMatch(one -> !one.status().isTerminal())) {
+                        .anyMatch(evaluation -> !evaluation.status().isTerminal())) {
             server.doWork();
         }
     }
 
-    private void refuses(Ask ask, boolean remote, String sentence) {
+    private void refuses(Ask request, boolean remote, String message) {
         long hashBefore = server.view().stateHash();
-        GatewayMessage.Refused refused = assertInstanceOf(GatewayMessage.Refused.class, answer(ask, remote));
-        assertEquals(ask.requestId(), refused.requestId());
-        assertTrue(refused.sentence().contains(sentence), refused.sentence());
+        GatewayMessage.Refused refused = assertInstanceOf(GatewayMessage.Refused.class, answer(request, remote));
+        assertEquals(request.requestId(), refused.requestId());
+        assertTrue(refused.sentence().contains(message), refused.sentence());
         // Not the index: a server that was not driven for a while is elected again, which takes an entry.
         assertEquals(hashBefore, server.view().stateHash(), "nothing was changed");
     }
@@ -116,20 +116,20 @@ final class RequestHandlerTest {
     @Test
     void takesJobsTogetherThatArriveTogether() {
         long before = server.view().index();
-        List<CompletableFuture<Answer>> answers = new ArrayList<>();
+        List<CompletableFuture<Answer>> responses = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             Job job = ServerFixture.job(JobKey.of("job-" + i), i == 7 ? 100_000 : 1);
-            answers.add(post(new GatewayMessage.Submit(i, job, i == 8 ? 5 : Command.ANY_INDEX, 0)));
+            responses.add(post(new GatewayMessage.Submit(i, job, i == 8 ? 5 : Command.ANY_INDEX, 0)));
         }
         JobKey first = JobKey.of("job-0");
-        answers.add(post(
+        responses.add(post(
                 new GatewayMessage.Submit(60, ServerFixture.job(first, 2).withPriority(70), Command.ANY_INDEX, 0)));
-        answers.add(post(new GatewayMessage.Propose(61, new Command.StopJob(JobKey.of("job-59")))));
-        ServerFixture.driveUntil(server::doWork, () -> answers.stream().allMatch(CompletableFuture::isDone));
-        for (int i = 0; i < answers.size(); i++) {
+        responses.add(post(new GatewayMessage.Propose(61, new Command.StopJob(JobKey.of("job-59")))));
+        ServerFixture.driveUntil(server::doWork, () -> responses.stream().allMatch(CompletableFuture::isDone));
+        for (int i = 0; i < responses.size(); i++) {
             Class<? extends Answer> expected =
                     i == 7 || i == 8 ? GatewayMessage.Refused.class : GatewayMessage.Accepted.class;
-            assertEquals(i, assertInstanceOf(expected, answers.get(i).join()).requestId());
+            assertEquals(i, assertInstanceOf(expected, responses.get(i).join()).requestId());
         }
         assertEquals(1, server.view().job(first).version());
         assertTrue(server.view().job(JobKey.of("job-59")).stopped(), "it was stopped after it was submitted");
@@ -138,10 +138,10 @@ final class RequestHandlerTest {
                 "60 jobs took " + (server.view().index() - before) + " entries");
     }
 
-    private CompletableFuture<Answer> post(Ask ask) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(ask, false, answer::complete)));
-        return answer;
+    private CompletableFuture<Answer> post(Ask request) {
+        CompletableFuture<Answer> response = new CompletableFuture<>();
+        assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(request, false, response::complete)));
+        return response;
     }
 
     @Test
@@ -175,9 +175,13 @@ final class RequestHandlerTest {
         Ask used = new GatewayMessage.DeleteEvaluations(41, List.of(placing));
         refuses(used, true, "a client may not send DeleteEvaluations");
         refuses(used, false, "only while planning is paused");
-        SchedulerConfig usual = server.view().config();
+        SchedulerConfig defaults = server.view().config();
         SchedulerConfig paused = new SchedulerConfig(
-                usual.algorithm(), usual.preemption(), usual.memoryOversubscription(), usual.rejectsJobs(), true);
+                defaults.algorithm(),
+                defaults.preemption(),
+                defaults.memoryOversubscription(),
+                defaults.rejectsJobs(),
+                true);
         answer(new GatewayMessage.Propose(42, new Command.SetSchedulerConfig(paused)), false);
         refuses(used, false, "evaluation " + placing + " placed allocations that still exist");
 
@@ -189,7 +193,7 @@ final class RequestHandlerTest {
         assertInstanceOf(
                 GatewayMessage.Accepted.class, answer(new GatewayMessage.DeleteEvaluations(46, List.of(open)), false));
         assertEquals(List.of(), server.view().evaluationsOfJob(other));
-        answer(new GatewayMessage.Propose(47, new Command.SetSchedulerConfig(usual)), false);
+        answer(new GatewayMessage.Propose(47, new Command.SetSchedulerConfig(defaults)), false);
         answer(new GatewayMessage.Propose(48, new Command.EvaluateJob(other, false)), false);
         while (server.view().allocationsOfJob(other).isEmpty()) { // The deleted evaluation holds its job no more.
             server.doWork();
@@ -283,21 +287,21 @@ final class RequestHandlerTest {
 
     @Test
     void putsReportsThatComeTogetherIntoOneEntry() {
-        List<CompletableFuture<Answer>> answers = new ArrayList<>();
+        List<CompletableFuture<Answer>> responses = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            CompletableFuture<Answer> answer = new CompletableFuture<>();
-            answers.add(answer);
+            CompletableFuture<Answer> response = new CompletableFuture<>();
+            responses.add(response);
             Command report = new Command.ReportAllocations(i == 0 ? "n9" : "n1", List.of());
-            Ask ask = new GatewayMessage.Propose(i, report);
-            assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(ask, true, answer::complete)));
+            Ask request = new GatewayMessage.Propose(i, report);
+            assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(request, true, response::complete)));
         }
-        ServerFixture.driveUntil(server::doWork, () -> answers.stream().allMatch(CompletableFuture::isDone));
+        ServerFixture.driveUntil(server::doWork, () -> responses.stream().allMatch(CompletableFuture::isDone));
         assertEquals(
                 new GatewayMessage.Refused(0, "node n9 does not exist"),
-                answers.remove(0).join());
+                responses.remove(0).join());
         Set<Long> indexes = new TreeSet<>();
-        answers.forEach(answer -> indexes.add(
-                assertInstanceOf(GatewayMessage.Accepted.class, answer.join()).index()));
+        responses.forEach(response -> indexes.add(
+                assertInstanceOf(GatewayMessage.Accepted.class, response.join()).index()));
         assertEquals(1, indexes.size(), indexes.toString());
     }
 
@@ -307,12 +311,12 @@ final class RequestHandlerTest {
 
     /** Submits a version with port 8080, and waits until its allocation is placed. */
     private StateView submitPort(String release, long requestId) {
-        NetworkAsk ask = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 8080, 80, "", false)));
+        NetworkAsk request = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 8080, 80, "", false)));
         Task task = Task.of("web", "exec", 100, 100).withEnv(new TreeMap<>(Map.of("RELEASE", release)));
         TaskGroup group = TaskGroup.of("web", 1, task).withUpdate(Update.NONE);
         Job job = Job.of(
                 "hello",
-                group.with(group.preferences(), group.policies(), new GroupNeeds(ask, List.of(), false, false)));
+                group.with(group.preferences(), group.policies(), new GroupNeeds(request, List.of(), false, false)));
         GatewayMessage.Accepted accepted = assertInstanceOf(
                 GatewayMessage.Accepted.class, answer(new GatewayMessage.Submit(requestId, job, -1, 0), true));
         while (server.view().allocationsOfJob(KEY).stream()
@@ -364,10 +368,10 @@ final class RequestHandlerTest {
     void saysWhoLeadsWhileThisServerDoesNot() throws Exception {
         try (RegionServer fresh =
                 ServerFixture.server(directory.resolve("other"), ThreadLayout.INVOKED, ServerWorld.real())) {
-            CompletableFuture<Answer> answer = new CompletableFuture<>();
-            assertTrue(fresh.ask(new GatewayMessage.Beat(17, List.of("n1")), answer::complete));
+            CompletableFuture<Answer> response = new CompletableFuture<>();
+            assertTrue(fresh.ask(new GatewayMessage.Beat(17, List.of("n1")), response::complete));
             fresh.doWork();
-            assertEquals(new GatewayMessage.NotLeader(17, -1), answer.join());
+            assertEquals(new GatewayMessage.NotLeader(17, -1), response.join());
         }
     }
 
@@ -375,26 +379,27 @@ final class RequestHandlerTest {
     void acceptsAndPlacesNothingWithoutPlanners() throws Exception {
         try (RegionServer idle =
                 ServerFixture.server(directory.resolve("idle"), ThreadLayout.INVOKED, ServerWorld.real(), 0, 0)) {
-            CompletableFuture<Answer> answer = new CompletableFuture<>();
+            CompletableFuture<Answer> response = new CompletableFuture<>();
             Ask submit = new GatewayMessage.Submit(18, ServerFixture.job(KEY, 1), Command.ANY_INDEX, 0);
             CompletableFuture<Answer> registered = new CompletableFuture<>();
             Ask register = new GatewayMessage.Propose(19, new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
             assertTrue(
                     ServerFixture.postOnceLed(idle, new LeaderMessage.Request(register, true, registered::complete)));
-            assertTrue(ServerFixture.postOnceLed(idle, new LeaderMessage.Request(submit, true, answer::complete)));
-            for (int round = 0; round < 10_000 || !answer.isDone(); round++) {
+            assertTrue(ServerFixture.postOnceLed(idle, new LeaderMessage.Request(submit, true, response::complete)));
+            for (int round = 0; round < 10_000 || !response.isDone(); round++) {
                 idle.doWork();
             }
-            assertInstanceOf(GatewayMessage.Accepted.class, answer.join());
+            assertInstanceOf(GatewayMessage.Accepted.class, response.join());
             assertEquals(List.of(), idle.view().allocationsOfJob(KEY));
         }
     }
 
-    private Answer answer(Ask ask, long clientId) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(ask, true, clientId, answer::complete)));
-        ServerFixture.driveUntil(server::doWork, answer::isDone);
-        return answer.join();
+    private Answer answer(Ask request, long clientId) {
+        CompletableFuture<Answer> response = new CompletableFuture<>();
+        assertTrue(ServerFixture.postOnceLed(
+                server, new LeaderMessage.Request(request, true, clientId, response::complete)));
+        ServerFixture.driveUntil(server::doWork, response::isDone);
+        return response.join();
     }
 
     @Test
@@ -410,9 +415,9 @@ final class RequestHandlerTest {
         Ask report = new GatewayMessage.Propose(3, new Command.ReportAllocations("owned", List.of()));
         Ask watch = new GatewayMessage.Watch(4, "owned", 0);
         Ask renew = new GatewayMessage.Renew(5, List.of("n1", "owned"));
-        for (Ask ask : List.of(register, report, watch, renew, free)) {
-            assertInstanceOf(GatewayMessage.Refused.class, answer(ask, 8), ask.toString());
-            assertTrue(!(answer(ask, 0) instanceof GatewayMessage.Refused), "without certificates: " + ask);
+        for (Ask request : List.of(register, report, watch, renew, free)) {
+            assertInstanceOf(GatewayMessage.Refused.class, answer(request, 8), request.toString());
+            assertTrue(!(answer(request, 0) instanceof GatewayMessage.Refused), "without certificates: " + request);
         }
         Ask open = new GatewayMessage.Renew(6, List.of("n1"));
         assertInstanceOf(GatewayMessage.Renewed.class, answer(open, 8), "it names no client");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the cases of {@code cases/server.txt}, whose header explains the syntax. */
 final class ServerCasesTest {
     /** Only reached if a test fails. */
-    private static final long PATIENCE_S = 60;
+    private static final long TIMEOUT_S = 60;
 
     @TempDir
     private Path directory;
@@ -82,7 +82,7 @@ final class ServerCasesTest {
                 case "close" -> {
                     engine.close();
                     return Long.toString(
-                            waiting.stream().filter(one -> !one.isDone()).count());
+                            waiting.stream().filter(future -> !future.isDone()).count());
                 }
                 case "throws" -> {
                     if (!line.word(1).isEmpty()) {
@@ -106,12 +106,12 @@ final class ServerCasesTest {
                     SchedulerConfig.Algorithm.BINPACK, SchedulerConfig.DEFAULT.preemption(), false, false, isPaused);
         }
 
-        private static void did(CompletableFuture<EngineAnswer> answer) {
-            assertInstanceOf(EngineAnswer.Accepted.class, await(answer));
+        private static void did(CompletableFuture<EngineAnswer> response) {
+            assertInstanceOf(EngineAnswer.Accepted.class, await(response));
         }
 
-        private static <T> T await(CompletableFuture<T> answer) {
-            return answer.orTimeout(PATIENCE_S, TimeUnit.SECONDS).join();
+        private static <T> T await(CompletableFuture<T> response) {
+            return response.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).join();
         }
     }
 }

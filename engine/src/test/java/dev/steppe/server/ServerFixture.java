@@ -85,9 +85,9 @@ public final class ServerFixture {
 
     /** Reads linearizably by writing: a registration is applied after all earlier entries. */
     public static void awaitIndex(Engine engine, long leastIndex) {
-        EngineAnswer answer = engine.register(node("n1")).join();
-        if (!(answer instanceof EngineAnswer.Accepted accepted) || accepted.index() < leastIndex) {
-            throw new AssertionError("not reached " + leastIndex + ": " + answer);
+        EngineAnswer response = engine.register(node("n1")).join();
+        if (!(response instanceof EngineAnswer.Accepted accepted) || accepted.index() < leastIndex) {
+            throw new AssertionError("not reached " + leastIndex + ": " + response);
         }
     }
 

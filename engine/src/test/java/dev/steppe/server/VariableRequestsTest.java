@@ -42,11 +42,11 @@ final class VariableRequestsTest {
     @BeforeEach
     void open() throws Exception {
         ServerWorld world = ServerWorld.real()
-                .with((asked, answered) -> ForkJoinPool.commonPool().execute(() -> {
-                    KeyValue row = Objects.requireNonNull(asked.table().apply("secret"));
-                    String path = asked.job().id() + "/" + asked.group().name();
-                    answered.accept(
-                            new GatewayMessage.Variables(asked.requestId(), List.of(new Variable(path, row.value()))));
+                .with((request, onResponse) -> ForkJoinPool.commonPool().execute(() -> {
+                    KeyValue row = Objects.requireNonNull(request.table().apply("secret"));
+                    String path = request.job().id() + "/" + request.group().name();
+                    onResponse.accept(new GatewayMessage.Variables(
+                            request.requestId(), List.of(new Variable(path, row.value()))));
                 }));
         server = ServerFixture.server(directory, ThreadLayout.INVOKED, world);
     }
@@ -56,12 +56,12 @@ final class VariableRequestsTest {
         server.close();
     }
 
-    private Answer ask(long clientId, Ask ask) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private Answer request(long clientId, Ask request) {
+        CompletableFuture<Answer> response = new CompletableFuture<>();
         assertTrue(ServerFixture.postOnceLed(
-                server, new LeaderMessage.Request(ask, clientId != 0, clientId, answer::complete)));
-        ServerFixture.driveUntil(server::doWork, answer::isDone);
-        return answer.join();
+                server, new LeaderMessage.Request(request, clientId != 0, clientId, response::complete)));
+        ServerFixture.driveUntil(server::doWork, response::isDone);
+        return response.join();
     }
 
     private static Ask register(String nodeId, String owner) {
@@ -71,22 +71,22 @@ final class VariableRequestsTest {
         return new GatewayMessage.Propose(1, new Command.RegisterNodes(List.of(node)));
     }
 
-    private void refuses(long clientId, Ask ask, String sentence) {
-        GatewayMessage.Refused refused = assertInstanceOf(GatewayMessage.Refused.class, ask(clientId, ask));
-        assertTrue(refused.sentence().contains(sentence), refused.sentence());
+    private void refuses(long clientId, Ask request, String message) {
+        GatewayMessage.Refused refused = assertInstanceOf(GatewayMessage.Refused.class, request(clientId, request));
+        assertTrue(refused.sentence().contains(message), refused.sentence());
     }
 
     @Test
     void aClientReadsTheVariablesOfItsOwnAllocationsOnly() {
-        assertInstanceOf(GatewayMessage.Accepted.class, ask(7, register("n1", "7")));
+        assertInstanceOf(GatewayMessage.Accepted.class, request(7, register("n1", "7")));
         Write secret = Write.put("secret", Opaque.of("{}"), 0);
-        ask(0, new GatewayMessage.Propose(2, new Command.WriteKeyValues(List.of(secret))));
-        ask(0, new GatewayMessage.Submit(3, ServerFixture.job(KEY, 1), Command.ANY_INDEX, 0));
+        request(0, new GatewayMessage.Propose(2, new Command.WriteKeyValues(List.of(secret))));
+        request(0, new GatewayMessage.Submit(3, ServerFixture.job(KEY, 1), Command.ANY_INDEX, 0));
         ServerFixture.driveUntil(
                 server::doWork, () -> !server.view().allocationsOfJob(KEY).isEmpty());
         AllocationId id = server.view().allocationsOfJob(KEY).get(0).id();
         String group = server.view().allocationsOfJob(KEY).get(0).slot().group();
-        Answer read = ask(7, new GatewayMessage.ReadVariables(4, id));
+        Answer read = request(7, new GatewayMessage.ReadVariables(4, id));
         assertEquals(new GatewayMessage.Variables(4, List.of(new Variable("hello/" + group, Opaque.of("{}")))), read);
 
         refuses(8, new GatewayMessage.ReadVariables(5, id), "does not run on the machine of this client");

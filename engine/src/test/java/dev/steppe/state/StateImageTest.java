@@ -137,9 +137,9 @@ final class StateImageTest {
         StateView view = store.commit(2, 2);
         StateStore other = new StateStore();
         restore(other, ImageBytes.of(new StateImage(view)), 100);
-        for (StateStore one : List.of(store, other)) {
-            one.tx().putNode(StateSamples.node("n1", "dc3", new Resources(1, 1, 1)), NodeStatus.READY, 3);
-            one.tx().putNode(StateSamples.node("n2", "dc1", new Resources(1, 1, 1)), NodeStatus.READY, 3);
+        for (StateStore stateStore : List.of(store, other)) {
+            stateStore.tx().putNode(StateSamples.node("n1", "dc3", new Resources(1, 1, 1)), NodeStatus.READY, 3);
+            stateStore.tx().putNode(StateSamples.node("n2", "dc1", new Resources(1, 1, 1)), NodeStatus.READY, 3);
         }
         assertEquals(store.tx().stateHash(), other.tx().stateHash());
         assertEquals(0, other.tx().nodes().page(0).nodeClass()[2]);
@@ -444,8 +444,8 @@ final class StateImageTest {
     }
 
     private static void putSettings(StateTx tx) {
-        SchedulerConfig usual = SchedulerConfig.DEFAULT;
-        tx.putConfig(new SchedulerConfig(SchedulerConfig.Algorithm.SPREAD, usual.preemption(), true, false, true));
+        SchedulerConfig defaults = SchedulerConfig.DEFAULT;
+        tx.putConfig(new SchedulerConfig(SchedulerConfig.Algorithm.SPREAD, defaults.preemption(), true, false, true));
         tx.mark(700, 8_000);
         tx.noteLaunch(WEB.key(), 1_700_000_600_000L);
         tx.putPool(new NodePool("gpu", "with devices", SchedulerConfig.Algorithm.BINPACK, null));

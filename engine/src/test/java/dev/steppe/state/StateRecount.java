@@ -123,19 +123,19 @@ public final class StateRecount {
 
     /** Everything that a view returns, as comparable values: equal lists mean equal views. */
     public static List<Object> answers(StateReads state) {
-        List<Object> answers = new ArrayList<>();
+        List<Object> responses = new ArrayList<>();
         for (int i = 0; i < state.nodes().nodeCount(); i++) {
-            answers.add(nodeAnswer(state, i));
+            responses.add(nodeAnswer(state, i));
         }
-        state.forEachJob(row -> answers.addAll(jobAnswer(state, row.key())));
-        addAll(answers, state.allocations());
-        addAll(answers, state.evaluations());
-        addAll(answers, state.deployments());
-        state.forEachOpenEvaluation(answers::add);
-        state.forEachOpenDeployment(answers::add);
-        answers.add(state.keyValuesIndex());
-        answers.addAll(state.keyValues("", "", Integer.MAX_VALUE));
-        return answers;
+        state.forEachJob(row -> responses.addAll(jobAnswer(state, row.key())));
+        addAll(responses, state.allocations());
+        addAll(responses, state.evaluations());
+        addAll(responses, state.deployments());
+        state.forEachOpenEvaluation(responses::add);
+        state.forEachOpenDeployment(responses::add);
+        responses.add(state.keyValuesIndex());
+        responses.addAll(state.keyValues("", "", Integer.MAX_VALUE));
+        return responses;
     }
 
     /** The table as if its rows had come in another order, and none had gone. */
@@ -258,14 +258,14 @@ public final class StateRecount {
     }
 
     private static List<Object> jobAnswer(StateReads state, JobKey key) {
-        Map<String, Object> answer = new TreeMap<>();
-        answer.put("versions", state.jobVersions(key));
-        answer.put("staged", String.valueOf(state.staged(key)));
-        return List.of(answer);
+        Map<String, Object> response = new TreeMap<>();
+        response.put("versions", state.jobVersions(key));
+        response.put("staged", String.valueOf(state.staged(key)));
+        return List.of(response);
     }
 
-    private static <T> void addAll(List<Object> answers, Rows<T> rows) {
-        rows.forEachOrdinal(ordinal -> answers.add(rows.at(ordinal)));
+    private static <T> void addAll(List<Object> responses, Rows<T> rows) {
+        rows.forEachOrdinal(ordinal -> responses.add(rows.at(ordinal)));
     }
 
     private static List<AllocationId> ids(List<Allocation> rows) {

@@ -94,7 +94,7 @@ final class ScriptJob {
 
     private static Lineage lineage(SortedMap<String, String> settings) {
         String cron = settings.get("cron");
-        if (cron != null && !Timetable.breach(cron).isEmpty()) {
+        if (cron != null && !Timetable.violation(cron).isEmpty()) {
             throw new IllegalArgumentException("cron must be one word such as @hourly, not '" + cron + "'");
         }
         return new Lineage(

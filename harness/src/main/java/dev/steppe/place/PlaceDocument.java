@@ -78,7 +78,7 @@ public final class PlaceDocument {
         answer.failures().forEach(failure -> details.failure(failures.putObject(failure.group()), failure));
         explained(root.putObject("explain"));
         ObjectNode remedies = root.putObject("remedies");
-        answer.remedies().forEach((group, remedy) -> remedies.put(group, remedy.sentence()));
+        answer.remedies().forEach((group, remedy) -> remedies.put(group, remedy.message()));
         try {
             return Jackson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException fault) {

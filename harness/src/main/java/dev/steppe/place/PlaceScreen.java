@@ -128,7 +128,7 @@ public final class PlaceScreen {
                 + failure.nodesEvaluated() + " that were asked.");
         failure.reasons().forEach((reason, count) -> out.println("  " + count + " x " + reason));
         if (remedy != null) {
-            out.println("  " + remedy.sentence());
+            out.println("  " + remedy.message());
         }
     }
 

@@ -103,7 +103,7 @@ final class QueueingRegion implements BrokerOutput {
         }
         Conclusion conclusion = new Conclusion(
                 lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
-        if (broker.answer(conclusion, lease.token(), failedUnder, nowMs)) {
+        if (broker.response(conclusion, lease.token(), failedUnder, nowMs)) {
             conclusions.add(conclusion);
         }
     }

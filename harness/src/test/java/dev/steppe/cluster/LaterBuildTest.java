@@ -118,7 +118,7 @@ class LaterBuildTest {
         Conversation older = new Conversation((link, message) -> {
             if (decoded(codec, message) instanceof RegionMessage.ViewRequest look) {
                 RegionView nothing = new RegionView(OTHER, 1, 1, look.job(), -1, -1, 0, 0, 0, false, List.of(), null);
-                link.offer(answer, 0, codec.encode(new RegionMessage.ViewAnswer(look.id(), nothing), answer, 0));
+                link.offer(answer, 0, codec.encode(new RegionMessage.ViewResponse(look.id(), nothing), answer, 0));
             } else {
                 link.answerUnsupported(message, 0, message.capacity());
             }

@@ -136,7 +136,7 @@ final class ConditionFuzzTest {
     @FuzzTest(maxDuration = "3m")
     void isATimetable(byte @Nullable [] input) {
         String cron = text(input);
-        if (Timetable.breach(cron).isEmpty()) {
+        if (Timetable.violation(cron).isEmpty()) {
             Timetable timetable = Timetable.of(List.of(cron), "Europe/Amsterdam");
             OptionalLong next = timetable.nextMs(NOW_MS);
             assertTrue(next.isEmpty() || next.getAsLong() > NOW_MS, cron);

@@ -39,7 +39,7 @@ final class JobFileTrial {
         assertTrue(refused.problems().size() <= PROBLEMS_MAX);
         for (HclProblem problem : refused.problems()) {
             assertTrue(problem.place().line() > 0 && problem.place().column() > 0, problem::text);
-            assertTrue(problem.sentence().length() > 10, problem::text);
+            assertTrue(problem.message().length() > 10, problem::text);
         }
     }
 }

@@ -65,7 +65,7 @@ final class ForbiddenApis {
 
     private ForbiddenApis() {}
 
-    /** The forbidden uses in {@code type}, one sentence each. */
+    /** The forbidden uses in {@code type}, one message each. */
     static Stream<String> usesBy(JavaClass type) {
         Stream<String> types = type.getDirectDependenciesFromSelf().stream()
                 .filter(dependency -> isForbidden(dependency.getTargetClass().getBaseComponentType()))

@@ -55,7 +55,7 @@ public final class PackageTable {
         return this;
     }
 
-    /** Packages without a row, and rows without a class, one sentence each. */
+    /** Packages without a row, and rows without a class, one message each. */
     public List<String> unmatched(JavaClasses classes) {
         TreeMap<String, String> violations = new TreeMap<>();
         TreeSet<String> found = new TreeSet<>();
@@ -78,10 +78,10 @@ public final class PackageTable {
                 .forEach(dependency ->
                         unused.remove(packageOf(dependency.getTargetClass().getBaseComponentType())));
         unused.forEach(name -> violations.put(name, " is listed as a package of another module but is not used"));
-        return sentences(violations);
+        return messages(violations);
     }
 
-    /** Uses that the table does not allow, one sentence for each pair of packages. */
+    /** Uses that the table does not allow, one message for each pair of packages. */
     public List<String> forbiddenUses(JavaClasses classes) {
         TreeMap<String, String> violations = new TreeMap<>();
         classes.stream()
@@ -94,7 +94,7 @@ public final class PackageTable {
                         violations.merge(pair, ": " + dependency.getDescription(), PackageTable::first);
                     }
                 });
-        return sentences(violations);
+        return messages(violations);
     }
 
     /**
@@ -121,11 +121,11 @@ public final class PackageTable {
         return user.kind == PackageKind.IO && ofOtherModules.contains(used);
     }
 
-    private static String first(String one, String other) {
-        return one.compareTo(other) <= 0 ? one : other;
+    private static String first(String left, String right) {
+        return left.compareTo(right) <= 0 ? left : right;
     }
 
-    private static List<String> sentences(SortedMap<String, String> violations) {
+    private static List<String> messages(SortedMap<String, String> violations) {
         return violations.entrySet().stream()
                 .map(entry -> entry.getKey() + entry.getValue())
                 .toList();

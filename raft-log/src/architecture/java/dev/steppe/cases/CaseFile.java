@@ -24,11 +24,11 @@ public final class CaseFile {
     /** A test for each case of {@code /cases/<name>}, which gives its lines to {@code play}. */
     public static Stream<DynamicTest> tests(String name, Play play) throws IOException {
         return read(name).entrySet().stream()
-                .map(one -> DynamicTest.dynamicTest(
-                        one.getKey(),
+                .map(entry -> DynamicTest.dynamicTest(
+                        entry.getKey(),
                         () -> CaseTable.play(
-                                one.getKey(),
-                                () -> play.play(one.getValue().stream()
+                                entry.getKey(),
+                                () -> play.play(entry.getValue().stream()
                                         .map(CaseLine::of)
                                         .toList()))));
     }

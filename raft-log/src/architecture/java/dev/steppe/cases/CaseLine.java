@@ -52,11 +52,11 @@ public final class CaseLine {
         return expected;
     }
 
-    /** Fails unless the answer is the expected one. */
-    public void check(String answer) {
+    /** Fails unless the response is the expected one. */
+    public void check(String response) {
         boolean isBeginning = expected.endsWith(AND_SO_ON);
         String wanted = isBeginning ? expected.substring(0, expected.length() - AND_SO_ON.length()) : expected;
-        String found = isBeginning && answer.startsWith(wanted) ? wanted : answer;
+        String found = isBeginning && response.startsWith(wanted) ? wanted : response;
         assertEquals(wanted, found, text);
     }
 
@@ -94,7 +94,7 @@ public final class CaseLine {
     /** The constant whose name stands in the line in lower case. */
     public <E extends Enum<E>> E oneOf(Class<E> type, E otherwise) {
         return Arrays.stream(type.getEnumConstants())
-                .filter(one -> has(one.name().toLowerCase(Locale.ROOT)))
+                .filter(constant -> has(constant.name().toLowerCase(Locale.ROOT)))
                 .findFirst()
                 .orElse(otherwise);
     }

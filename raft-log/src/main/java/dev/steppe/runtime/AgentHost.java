@@ -279,7 +279,7 @@ public final class AgentHost implements AutoCloseable {
         addThread(
                 name + "-" + agent.roleName(),
                 List.of(agent),
-                isBlocking ? IdleChoice.createPatient() : idle.create(),
+                isBlocking ? IdleChoice.createSlow() : idle.create(),
                 isBlocking || idle == IdleChoice.BACK_OFF);
     }
 
@@ -329,7 +329,7 @@ public final class AgentHost implements AutoCloseable {
             }
             if (!agent.isDormant()) {
                 if (agent instanceof BlockingAgent) {
-                    return POLL; // Its strategy is more patient.
+                    return POLL; // Its strategy parks for longer.
                 }
                 sleepNs = Math.min(sleepNs, SIGNALLED_NS);
             }

@@ -54,11 +54,11 @@ public final class FailStop implements HaltSwitch {
     }
 
     @Override
-    public void halt(int exitCode, String sentence, Throwable cause) {
+    public void halt(int exitCode, String message, Throwable cause) {
         isStopped = true;
-        if (first.compareAndSet(null, new Halt(exitCode, sentence, cause))) {
+        if (first.compareAndSet(null, new Halt(exitCode, message, cause))) {
             try {
-                behind.halt(exitCode, sentence, cause);
+                behind.halt(exitCode, message, cause);
             } catch (Throwable e) {
                 CallbackFault.threw(behind, e);
             } finally {

@@ -21,27 +21,27 @@ public interface HaltSwitch {
      * A server has stopped permanently.
      *
      * @param exitCode {@link #BROKEN} or {@link #FAULT}: the exit code of the process if it is to end
-     * @param sentence one plain sentence that states what happened and where
+     * @param message a plain message that states what happened and where
      * @param cause what was thrown
      */
-    void halt(int exitCode, String sentence, Throwable cause);
+    void halt(int exitCode, String message, Throwable cause);
 
     /**
      * For a process that hosts servers beside other work: logs the fault, as logger {@code dev.steppe}, and returns.
      */
     static HaltSwitch log() {
-        return (exitCode, sentence, cause) -> System.getLogger("dev.steppe")
-                .log(System.Logger.Level.ERROR, "a server has stopped: " + sentence + reasonOf(cause), cause);
+        return (exitCode, message, cause) -> System.getLogger("dev.steppe")
+                .log(System.Logger.Level.ERROR, "a server has stopped: " + message + reasonOf(cause), cause);
     }
 
     /**
-     * For a process that only runs a server: prints the sentence and the stack trace to the error stream and ends the
+     * For a process that only runs a server: prints the message and the stack trace to the error stream and ends the
      * process at once, without shutdown hooks.
      */
     static HaltSwitch process() {
-        return (exitCode, sentence, cause) -> {
+        return (exitCode, message, cause) -> {
             try {
-                System.err.println("steppe halts: " + sentence + reasonOf(cause));
+                System.err.println("steppe halts: " + message + reasonOf(cause));
                 cause.printStackTrace();
             } finally {
                 Runtime.getRuntime().halt(exitCode);
@@ -50,7 +50,7 @@ public interface HaltSwitch {
     }
 
     /**
-     * The root cause of {@code cause}, such as the message of the operating system; empty if the sentence already
+     * The root cause of {@code cause}, such as the message of the operating system; empty if the message already
      * contains it.
      */
     private static String reasonOf(Throwable cause) {
@@ -66,8 +66,8 @@ public interface HaltSwitch {
         private final List<Halt> halts = new ArrayList<>();
 
         @Override
-        public synchronized void halt(int exitCode, String sentence, Throwable cause) {
-            halts.add(new Halt(exitCode, sentence, cause));
+        public synchronized void halt(int exitCode, String message, Throwable cause) {
+            halts.add(new Halt(exitCode, message, cause));
         }
 
         /** All recorded calls, in order. */

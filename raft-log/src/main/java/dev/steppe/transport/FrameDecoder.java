@@ -145,9 +145,9 @@ public final class FrameDecoder {
         return totalBytes;
     }
 
-    private int bad(String sentence) {
+    private int bad(String message) {
         isClosed = true;
-        sink.onBadFrame(sentence);
+        sink.onBadFrame(message);
         return BAD;
     }
 

@@ -35,7 +35,7 @@ public final class FrameLayout {
     public static final byte WELCOME = 2;
     /** Confirmation by the dialler: the acceptor's nonce. The link is up. */
     public static final byte READY = 3;
-    /** The reason why the handshake ends; the body is one sentence in UTF-8. */
+    /** The reason why the handshake ends; the body is a message in UTF-8. */
     public static final byte REFUSED = 4;
     /** One frame of the user. */
     public static final byte DATA = 5;

@@ -123,8 +123,8 @@ public record Greeting(
     }
 
     /**
-     * Why these bytes are no greeting of a version that this build supports, as one sentence; empty if {@link #decode}
-     * can decode them.
+     * Why these bytes are no greeting of a version that this build supports, as a message; empty if {@link #decode} can
+     * decode them.
      */
     static Optional<String> refusal(DirectBuffer buffer, int offset, int length) {
         if (length < NAMES_OFFSET || buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN) != MAGIC) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class Handshake {
-    private static final int SENTENCE_MAX_BYTES = 512;
+    private static final int MESSAGE_MAX_BYTES = 512;
 
     private final Terms terms;
     private final boolean dials;
@@ -110,7 +110,7 @@ public final class Handshake {
     /** Handles one frame of the peer and returns the next action. */
     public Step onFrame(byte kind, DirectBuffer buffer, int offset, int length) {
         if (kind == FrameLayout.REFUSED) {
-            return new Step.Refused("refused by the peer: " + sentence(buffer, offset, length));
+            return new Step.Refused("refused by the peer: " + message(buffer, offset, length));
         }
         if (kind != expectedKind) {
             return new Step.Bad("a frame of kind " + kind + " came in the handshake.");
@@ -149,10 +149,10 @@ public final class Handshake {
     }
 
     /** The step with which this side ends the handshake. */
-    static Step.Refuse refuse(String sentence) {
-        byte[] text = sentence.getBytes(StandardCharsets.UTF_8);
-        byte[] body = text.length <= SENTENCE_MAX_BYTES ? text : Arrays.copyOf(text, SENTENCE_MAX_BYTES);
-        return new Step.Refuse(ByteBuffer.wrap(FrameLayout.frame(FrameLayout.REFUSED, body)), sentence);
+    static Step.Refuse refuse(String message) {
+        byte[] text = message.getBytes(StandardCharsets.UTF_8);
+        byte[] body = text.length <= MESSAGE_MAX_BYTES ? text : Arrays.copyOf(text, MESSAGE_MAX_BYTES);
+        return new Step.Refuse(ByteBuffer.wrap(FrameLayout.frame(FrameLayout.REFUSED, body)), message);
     }
 
     private Step advance(Greeting greeting, BuildVersions buildVersions) {
@@ -161,12 +161,12 @@ public final class Handshake {
                 expectedKind = FrameLayout.READY;
                 peerBuildVersions = buildVersions;
                 version = terms.buildVersions.commonVersion(buildVersions);
-                yield new Step.Send(answer(FrameLayout.WELCOME, greeting));
+                yield new Step.Send(response(FrameLayout.WELCOME, greeting));
             }
             case FrameLayout.WELCOME -> {
                 version = greeting.version();
                 yield new Step.Up(
-                        answer(FrameLayout.READY, greeting),
+                        response(FrameLayout.READY, greeting),
                         greeting.identity(),
                         version,
                         buildVersions.level(),
@@ -207,7 +207,7 @@ public final class Handshake {
         return terms.policy.admission(terms.self, greeting.identity());
     }
 
-    private ByteBuffer answer(byte kind, Greeting greeting) {
+    private ByteBuffer response(byte kind, Greeting greeting) {
         return frameOf(
                 kind,
                 new Greeting(
@@ -218,9 +218,9 @@ public final class Handshake {
         return ByteBuffer.wrap(FrameLayout.frame(kind, greeting.encode()));
     }
 
-    /** A sentence of the peer, shortened and without characters that could disturb a log. */
-    private static String sentence(DirectBuffer buffer, int offset, int length) {
-        byte[] bytes = new byte[Math.min(length, SENTENCE_MAX_BYTES)];
+    /** A message of the peer, shortened and without characters that could disturb a log. */
+    private static String message(DirectBuffer buffer, int offset, int length) {
+        byte[] bytes = new byte[Math.min(length, MESSAGE_MAX_BYTES)];
         buffer.getBytes(offset, bytes);
         return new String(bytes, StandardCharsets.UTF_8).replaceAll("[^ -~]", "?");
     }

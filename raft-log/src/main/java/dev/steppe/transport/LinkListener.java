@@ -35,15 +35,15 @@ public interface LinkListener {
      * protocol. A dialled address is tried again afterwards.
      *
      * @param address the remote address, as far as it is known
-     * @param sentence one plain sentence
+     * @param message a plain message
      */
-    void onRefused(String address, String sentence);
+    void onRefused(String address, String message);
 
     /**
      * Like {@link #onRefused}, which it calls by default, when no server answered at a dialled address or the address
      * cannot be reached. A transport that does not distinguish the two calls {@link #onRefused}.
      */
-    default void onUnreachable(String address, String sentence) {
-        onRefused(address, sentence);
+    default void onUnreachable(String address, String message) {
+        onRefused(address, message);
     }
 }

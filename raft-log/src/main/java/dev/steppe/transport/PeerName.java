@@ -63,7 +63,7 @@ public record PeerName(String cluster, String region, PeerRole role, long member
         return memberId == 0 ? upToRole : upToRole + "/" + memberId;
     }
 
-    /** Why the holder of this name may not claim the identity {@code claimed}, as one sentence; empty if it may. */
+    /** Why the holder of this name may not claim the identity {@code claimed}, as a message; empty if it may. */
     public Optional<String> disagreement(PeerIdentity claimed) {
         boolean agrees = claimed.region().equals(region)
                 && claimed.role() == role

@@ -9,12 +9,12 @@ import java.util.Optional;
  */
 @FunctionalInterface
 public interface PeerPolicy {
-    /** Why {@code self} refuses {@code peer}, as one sentence; empty if the peer is accepted. */
+    /** Why {@code self} refuses {@code peer}, as a message; empty if the peer is accepted. */
     Optional<String> refusal(PeerIdentity self, PeerIdentity peer);
 
     /**
-     * Why the holder of a certificate for {@code name} is refused whatever identity it claims, as one sentence; empty
-     * if the handshake may continue. By default nobody is refused by name alone, and {@link #refusal} decides.
+     * Why the holder of a certificate for {@code name} is refused whatever identity it claims, as a message; empty if
+     * the handshake may continue. By default nobody is refused by name alone, and {@link #refusal} decides.
      */
     default Optional<String> nameRefusal(PeerIdentity self, PeerName name) {
         return Optional.empty();

@@ -6,7 +6,7 @@
  * into a record of the parent, which outlives it; afterwards production recovery opens the directory and everything in
  * the record must be there. Not here: faults of the network, and disks in memory ({@code raft.storage.memory}), which
  * can tear pages that no real file system tears on request. What a machine lacks (root, loop devices, strace) is said
- * in one sentence and its tests are skipped.
+ * in a message and its tests are skipped.
  */
 @NullMarked
 package dev.steppe.realdisk;

@@ -25,11 +25,11 @@ import org.openjdk.jcstress.infra.results.ZZ_Result;
 public class WakeupSignalStress {
     private final WakeupSignal signal = new WakeupSignal();
     private final Mailbox<String> box = new Mailbox<>(2, signal);
-    private final AtomicInteger answerCount = new AtomicInteger();
+    private final AtomicInteger responseCount = new AtomicInteger();
 
     public WakeupSignalStress() {
         signal.raise();
-        signal.onRaised(answerCount::incrementAndGet);
+        signal.onRaised(responseCount::incrementAndGet);
     }
 
     @Actor
@@ -45,6 +45,6 @@ public class WakeupSignalStress {
 
     @Arbiter
     public void afterwards(ZZ_Result result) {
-        result.r2 = answerCount.get() > 0;
+        result.r2 = responseCount.get() > 0;
     }
 }

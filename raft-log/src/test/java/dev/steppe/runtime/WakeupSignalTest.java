@@ -16,25 +16,25 @@ class WakeupSignalTest {
 
     @Test
     void runsItsActionOnceUntilItIsCleared() {
-        AtomicInteger answerCount = new AtomicInteger();
-        signal.onRaised(answerCount::incrementAndGet);
+        AtomicInteger responseCount = new AtomicInteger();
+        signal.onRaised(responseCount::incrementAndGet);
         signal.raise();
         signal.raise();
-        assertEquals(1, answerCount.get());
+        assertEquals(1, responseCount.get());
         signal.clear();
-        assertEquals(1, answerCount.get());
+        assertEquals(1, responseCount.get());
         signal.raise();
-        assertEquals(2, answerCount.get());
+        assertEquals(2, responseCount.get());
     }
 
     @Test
     void mayBeRaisedBeforeItHasAnAction() {
         signal.raise();
         signal.clear();
-        AtomicInteger answerCount = new AtomicInteger();
-        signal.onRaised(answerCount::incrementAndGet);
+        AtomicInteger responseCount = new AtomicInteger();
+        signal.onRaised(responseCount::incrementAndGet);
         signal.raise();
-        assertEquals(1, answerCount.get());
+        assertEquals(1, responseCount.get());
     }
 
     /** The consumer parks without a limit: a lost signal would leave it there. */

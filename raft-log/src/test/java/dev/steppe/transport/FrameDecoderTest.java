@@ -51,9 +51,9 @@ class FrameDecoderTest {
         }
 
         @Override
-        public void onBadFrame(String sentence) {
+        public void onBadFrame(String message) {
             assertEquals("", bad, "one bad frame is the end");
-            bad = sentence;
+            bad = message;
         }
     }
 
@@ -153,11 +153,11 @@ class FrameDecoderTest {
             byte[] flipped = frame.clone();
             flipped[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
             Sink fresh = new Sink();
-            FrameDecoder one = new FrameDecoder(fresh);
-            one.take(ByteBuffer.wrap(flipped));
+            FrameDecoder decoder = new FrameDecoder(fresh);
+            decoder.take(ByteBuffer.wrap(flipped));
             // A greater length makes the decoder wait for more: feed it until it must decide.
             for (int more = 0; fresh.bad.isEmpty() && more <= BODY_MAX_BYTES; more++) {
-                one.take(ByteBuffer.wrap(new byte[] {0}));
+                decoder.take(ByteBuffer.wrap(new byte[] {0}));
             }
             assertEquals(List.of(), fresh.frames, "bit " + bit);
             assertFalse(fresh.bad.isEmpty(), "bit " + bit);
@@ -168,12 +168,12 @@ class FrameDecoderTest {
     void checksALengthBeforeItAllocatesABuffer() {
         for (int length : new int[] {BODY_MAX_BYTES + 1, Integer.MAX_VALUE, -1, Integer.MIN_VALUE}) {
             Sink fresh = new Sink();
-            FrameDecoder one = new FrameDecoder(fresh);
+            FrameDecoder decoder = new FrameDecoder(fresh);
             byte[] header = FrameLayout.frame(FrameLayout.DATA, new byte[0]);
             ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).putInt(FrameLayout.LENGTH_OFFSET, length);
-            one.take(ByteBuffer.wrap(header));
+            decoder.take(ByteBuffer.wrap(header));
             assertTrue(fresh.bad.startsWith("a frame claims " + length + " bytes"), fresh.bad);
-            assertEquals(0, one.keptBytes());
+            assertEquals(0, decoder.keptBytes());
         }
     }
 
@@ -197,11 +197,11 @@ class FrameDecoderTest {
             byte[] good = stream(1 + random.nextInt(4), 60);
             byte[] bytes = spoil(good);
             Sink fresh = new Sink();
-            FrameDecoder one = new FrameDecoder(fresh);
+            FrameDecoder decoder = new FrameDecoder(fresh);
             int at = 0;
             while (at < bytes.length) {
                 int end = Math.min(bytes.length, at + 1 + random.nextInt(80));
-                one.take(ByteBuffer.wrap(bytes, at, end - at));
+                decoder.take(ByteBuffer.wrap(bytes, at, end - at));
                 at = end;
             }
             int sameCount = 0;
@@ -215,7 +215,7 @@ class FrameDecoderTest {
                         expected.contains(frame),
                         "input " + input + ": " + HexFormat.of().formatHex(bytes));
             }
-            assertTrue(one.keptBytes() <= bytes.length);
+            assertTrue(decoder.keptBytes() <= bytes.length);
         }
     }
 

@@ -43,13 +43,13 @@ final class Arguments {
     }
 
     /** The call is wrong as a whole. */
-    HclFault fault(String breach) {
-        return new HclFault(place, function + " " + breach);
+    HclFault fault(String violation) {
+        return new HclFault(place, function + " " + violation);
     }
 
     /** Argument {@code index} is wrong. */
-    HclFault fault(int index, String breach) {
-        return new HclFault(place(index), "Argument " + (index + 1) + " of " + function + " " + breach);
+    HclFault fault(int index, String violation) {
+        return new HclFault(place(index), "Argument " + (index + 1) + " of " + function + " " + violation);
     }
 
     private HclFault mismatch(int index, String wanted) {

@@ -92,7 +92,7 @@ public final class Conversion {
      */
     static List<HclValue> unified(Collection<HclValue> items) {
         boolean hasText = items.stream().anyMatch(Text.class::isInstance);
-        boolean hasOther = items.stream().anyMatch(one -> one instanceof Num || one instanceof Bool);
+        boolean hasOther = items.stream().anyMatch(value -> value instanceof Num || value instanceof Bool);
         if (!hasText || !hasOther) {
             return List.copyOf(items);
         }
@@ -122,11 +122,11 @@ public final class Conversion {
     }
 
     private static HclValue like(Mapping map, Mapping others) {
-        SortedMap<String, HclValue> members = new TreeMap<>(ValueOrder.OF_TEXTS);
+        SortedMap<String, HclValue> fields = new TreeMap<>(ValueOrder.OF_TEXTS);
         if (map.members().keySet().equals(others.members().keySet())) {
             map.members().forEach((key, value) -> {
                 HclValue other = others.members().get(key);
-                members.put(key, other == null ? value : like(value, other));
+                fields.put(key, other == null ? value : like(value, other));
             });
         } else {
             List<HclValue> all = new ArrayList<>(map.members().values());
@@ -134,9 +134,9 @@ public final class Conversion {
             List<HclValue> values = unified(all);
             int next = 0;
             for (String key : map.members().keySet()) {
-                members.put(key, values.get(next++));
+                fields.put(key, values.get(next++));
             }
         }
-        return Mapping.of(members);
+        return Mapping.of(fields);
     }
 }

@@ -63,8 +63,8 @@ final class Cursor {
         return new Place(line + 1, offset - lineStarts[line] + 1);
     }
 
-    HclFault fault(String sentence) {
-        return new HclFault(place(), sentence);
+    HclFault fault(String message) {
+        return new HclFault(place(), message);
     }
 
     boolean isEnd() {

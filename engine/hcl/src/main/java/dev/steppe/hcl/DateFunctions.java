@@ -78,14 +78,14 @@ final class DateFunctions {
         StringBuilder text = new StringBuilder();
         int at = 0;
         while (at < format.length()) {
-            char one = format.charAt(at);
+            char c = format.charAt(at);
             int end = at + 1;
-            if (one == '\'') {
+            if (c == '\'') {
                 end = quoted(arguments, format, end, text);
-            } else if (!isLetter(one)) {
-                text.append(one);
+            } else if (!isLetter(c)) {
+                text.append(c);
             } else {
-                while (end < format.length() && format.charAt(end) == one) {
+                while (end < format.length() && format.charAt(end) == c) {
                     end++;
                 }
                 text.append(part(arguments, format.substring(at, end), time));
@@ -95,8 +95,8 @@ final class DateFunctions {
         return new Text(text.toString());
     }
 
-    private static boolean isLetter(char one) {
-        return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z');
+    private static boolean isLetter(char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
     }
 
     private static int quoted(Arguments arguments, String format, int start, StringBuilder text) throws HclFault {

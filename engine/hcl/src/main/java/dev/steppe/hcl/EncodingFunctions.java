@@ -54,8 +54,7 @@ final class EncodingFunctions {
                 return YamlReader.value(yaml, args.budget());
             } catch (HclFault e) {
                 throw args.fault(
-                        0,
-                        "is not YAML: " + e.sentence() + " (line " + e.place().line() + " of the YAML)");
+                        0, "is not YAML: " + e.message() + " (line " + e.place().line() + " of the YAML)");
             }
         });
         functions.add("csvdecode", 1, 1, EncodingFunctions::rows);

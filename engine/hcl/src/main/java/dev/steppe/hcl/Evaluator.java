@@ -160,8 +160,8 @@ public final class Evaluator {
             }
             return Sequence.of(values);
         }
-        if (expression instanceof Members members) {
-            return members(members, scope);
+        if (expression instanceof Members fields) {
+            return fields(fields, scope);
         }
         return expression instanceof Loop loop
                 ? new LoopRun(this, scope, loop).result()
@@ -243,10 +243,10 @@ public final class Evaluator {
         }
     }
 
-    private HclValue members(Members members, Scope scope) throws HclFault {
+    private HclValue fields(Members fields, Scope scope) throws HclFault {
         Map<String, HclValue> values = new TreeMap<>(ValueOrder.OF_TEXTS);
-        for (Member member : members.members()) {
-            values.put(key(evaluate(member.key(), scope), member.key().place()), evaluate(member.value(), scope));
+        for (Member field : fields.members()) {
+            values.put(key(evaluate(field.key(), scope), field.key().place()), evaluate(field.value(), scope));
         }
         return Mapping.of(values);
     }

@@ -43,7 +43,7 @@ public sealed interface Expression {
     /** <code>{members}</code>. */
     record Members(List<Member> members, Place place) implements Expression {}
 
-    /** A member of {@link Members}. */
+    /** A field of {@link Members}. */
     record Member(Expression key, Expression value) {}
 
     /** An expression in parentheses. */

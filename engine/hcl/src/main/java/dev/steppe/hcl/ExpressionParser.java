@@ -289,19 +289,19 @@ final class ExpressionParser {
             closes("}", place);
             return loop;
         }
-        List<Member> members = new ArrayList<>();
+        List<Member> fields = new ArrayList<>();
         cursor.skip();
         while (!cursor.sees("}")) {
-            members.add(member());
+            fields.add(field());
             cursor.spanLines(true);
             cursor.skip();
         }
         closes("}", place);
-        return new Members(List.copyOf(members), place);
+        return new Members(List.copyOf(fields), place);
     }
 
     /** A key and its value; a comma or the end of the line ends it. */
-    private Member member() throws HclFault {
+    private Member field() throws HclFault {
         Place place = cursor.place();
         int start = cursor.offset();
         String name = cursor.seesIdentifier() ? cursor.identifier() : "";

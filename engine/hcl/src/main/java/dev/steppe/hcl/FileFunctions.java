@@ -136,9 +136,8 @@ final class FileFunctions {
         int at = 0;
         int open = 0;
         while (at < glob.length()) {
-            char one = glob.charAt(at);
-            String part =
-                    "*?{},".indexOf(one) < 0 || (one == ',' && open == 0) ? Pattern.quote(String.valueOf(one)) : "";
+            char c = glob.charAt(at);
+            String part = "*?{},".indexOf(c) < 0 || (c == ',' && open == 0) ? Pattern.quote(String.valueOf(c)) : "";
             if (glob.startsWith("**/", at)) {
                 part = "(?:.*/)?";
                 at += 2;
@@ -146,8 +145,8 @@ final class FileFunctions {
                 part = ".*";
                 at++;
             } else if (part.isEmpty()) {
-                open += one == '{' ? 1 : one == '}' ? -1 : 0;
-                part = switch (one) {
+                open += c == '{' ? 1 : c == '}' ? -1 : 0;
+                part = switch (c) {
                     case '*' -> "[^/]*";
                     case '?' -> "[^/]";
                     case '{' -> "(?:";

@@ -44,11 +44,11 @@ final class FormatText {
         arguments.budget().spend(template.length());
         MeteredText text = arguments.budget().newText();
         while (at < template.length()) {
-            char one = template.charAt(at++);
-            if (one != '%') {
-                text.append(one);
+            char c = template.charAt(at++);
+            if (c != '%') {
+                text.append(c);
             } else if (template.startsWith("%", at)) {
-                text.append(one);
+                text.append(c);
                 at++;
             } else {
                 text.append(filled(directive()));

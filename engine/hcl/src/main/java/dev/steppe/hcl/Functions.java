@@ -152,8 +152,7 @@ public final class Functions {
         }
         if (isTry && last != null) {
             HclFault cause = last;
-            throw new HclFault(
-                    call.place(), () -> "No argument of try has a value; the last says: " + cause.sentence());
+            throw new HclFault(call.place(), () -> "No argument of try has a value; the last says: " + cause.message());
         }
         return new Bool(false);
     }

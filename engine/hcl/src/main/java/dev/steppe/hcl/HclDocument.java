@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * A configuration file: sections with settings, read by name through {@link #root}. It may be in HCL, of either version
- * of the language, or in JSON. Problems are collected, so that one pass finds all; ask for {@link #problems} after the
+ * of the language, or in JSON. Problems are collected, so that one pass finds all; call {@link #problems} after the
  * last setting was read.
  */
 public final class HclDocument {
@@ -55,14 +55,14 @@ public final class HclDocument {
     }
 
     /**
-     * What is wrong with the file: its syntax, the settings read so far, and all names that were never asked for. Each
+     * What is wrong with the file: its syntax, the settings read so far, and all names that were never requested. Each
      * of these gets the nearest name that was.
      */
     public List<HclProblem> problems() {
         List<HclProblem> all = new ArrayList<>(problems);
         root.addUnknown(all);
-        all.sort(Comparator.comparing((HclProblem one) -> one.place().line())
-                .thenComparing(one -> one.place().column()));
+        all.sort(Comparator.comparing((HclProblem problem) -> problem.place().line())
+                .thenComparing(problem -> problem.place().column()));
         return List.copyOf(all.subList(0, Math.min(all.size(), PROBLEMS_MAX)));
     }
 
@@ -80,7 +80,7 @@ public final class HclDocument {
 
     /** The content of a section that is written as a map. */
     static HclBody bodyOf(Expression map) throws HclFault {
-        return HclFile.ofMembers(map);
+        return HclFile.ofFields(map);
     }
 
     static HclBody emptyAt(Place place) {

@@ -9,9 +9,9 @@ public final class HclFault extends Exception {
     private final transient Place place;
     private final transient Supplier<String> message;
 
-    /** @param sentence what is wrong and what to do, without the position */
-    public HclFault(Place place, String sentence) {
-        this(place, () -> sentence);
+    /** @param message what is wrong and what to do, without the position */
+    public HclFault(Place place, String message) {
+        this(place, () -> message);
     }
 
     /** For a message that is costly to write: {@code try} and {@code can} drop most faults unread. */
@@ -32,7 +32,7 @@ public final class HclFault extends Exception {
     }
 
     /** What is wrong and what to do, without the position. */
-    public String sentence() {
+    public String message() {
         return getMessage();
     }
 }

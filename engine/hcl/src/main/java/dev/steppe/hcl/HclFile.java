@@ -55,23 +55,23 @@ public final class HclFile {
     static HclBody parseRelaxed(byte[] file) throws HclFault {
         String text = decoded(file);
         if (isJson(file)) {
-            return ofMembers(JsonSyntax.parse(text));
+            return ofFields(JsonSyntax.parse(text));
         }
         return new HclFile(text, true).file();
     }
 
-    /** The members of a map as attributes. */
-    static HclBody ofMembers(Expression map) throws HclFault {
+    /** The fields of a map as attributes. */
+    static HclBody ofFields(Expression map) throws HclFault {
         if (!(map instanceof Expression.Members object)) {
             throw new HclFault(map.place(), "A map must stand here; write { name = value }");
         }
         Map<String, Attribute> attributes = new LinkedHashMap<>();
-        for (Expression.Member member : object.members()) {
-            Place place = member.key().place();
-            if (!(member.key() instanceof Expression.Literal key && key.value() instanceof HclValue.Text name)) {
+        for (Expression.Member field : object.members()) {
+            Place place = field.key().place();
+            if (!(field.key() instanceof Expression.Literal key && key.value() instanceof HclValue.Text name)) {
                 throw new HclFault(place, "The name must be a plain text");
             }
-            if (attributes.put(name.value(), new Attribute(name.value(), member.value(), place)) != null) {
+            if (attributes.put(name.value(), new Attribute(name.value(), field.value(), place)) != null) {
                 throw new HclFault(place, Excerpt.of(name.value()) + " is set twice; remove one of them");
             }
         }
@@ -103,7 +103,7 @@ public final class HclFile {
             return List.copyOf(body.attributes().values());
         }
         return List.copyOf(
-                ofMembers(JsonSyntax.parse(decoded(file))).attributes().values());
+                ofFields(JsonSyntax.parse(decoded(file))).attributes().values());
     }
 
     /** A single expression, as it is given for a variable on the command line. */
@@ -137,7 +137,7 @@ public final class HclFile {
             String before = new String(file, 0, bytes.position(), StandardCharsets.ISO_8859_1);
             int lineStart = before.lastIndexOf('\n') + 1;
             Place place = new Place(
-                    (int) before.chars().filter(one -> one == '\n').count() + 1, bytes.position() - lineStart + 1);
+                    (int) before.chars().filter(c -> c == '\n').count() + 1, bytes.position() - lineStart + 1);
             throw new HclFault(place, "The file is not " + charset + "; save it as UTF-8");
         }
     }

@@ -7,18 +7,18 @@ import dev.steppe.base.Internal;
  * Why a file was rejected.
  *
  * @param file as the user named it
- * @param sentence what is wrong and what to do, without file and position
+ * @param message what is wrong and what to do, without file and position
  */
 @Api
-public record HclProblem(String file, Place place, String sentence) {
+public record HclProblem(String file, Place place, String message) {
     /** The problem that {@code fault} names in {@code file}. */
     @Internal
     public static HclProblem of(String file, HclFault fault) {
-        return new HclProblem(file, fault.place(), fault.sentence());
+        return new HclProblem(file, fault.place(), fault.message());
     }
 
-    /** The sentence with file, line and column. */
+    /** The message with file, line and column. */
     public String text() {
-        return file + ": " + sentence + " (line " + place.line() + ", column " + place.column() + ")";
+        return file + ": " + message + " (line " + place.line() + ", column " + place.column() + ")";
     }
 }

@@ -23,7 +23,7 @@ public final class HclSection {
     private final HclBody body;
     private final String path;
     private final List<String> labels;
-    private final TreeSet<String> asked = new TreeSet<>();
+    private final TreeSet<String> requested = new TreeSet<>();
     private final Map<String, List<HclSection>> opened = new TreeMap<>();
 
     HclSection(HclDocument document, HclBody body, String path, List<String> labels) {
@@ -45,7 +45,7 @@ public final class HclSection {
 
     /** Whether the setting or section {@code name} is in the file. */
     public boolean has(String name) {
-        asked.add(name);
+        requested.add(name);
         return body.attributes().containsKey(name)
                 || body.blocks().stream().anyMatch(block -> block.type().equals(name));
     }
@@ -160,8 +160,8 @@ public final class HclSection {
 
     /** Takes everything in this section as known, without reading it. */
     public void skipContent() {
-        asked.addAll(body.attributes().keySet());
-        body.blocks().forEach(block -> asked.add(block.type()));
+        requested.addAll(body.attributes().keySet());
+        body.blocks().forEach(block -> requested.add(block.type()));
     }
 
     /** Where this section begins, as {@code FILE:LINE}. */
@@ -182,7 +182,7 @@ public final class HclSection {
 
     /** All sections {@code name}: blocks, or the maps of a setting. */
     public List<HclSection> sections(String name) {
-        asked.add(name);
+        requested.add(name);
         List<HclSection> known = opened.get(name);
         if (known != null) {
             return known;
@@ -214,11 +214,11 @@ public final class HclSection {
                 labelled.add(section);
                 continue;
             }
-            for (Attribute member : section.body.attributes().values()) {
-                section.asked.add(member.name());
-                labelled.addAll(section.opened.computeIfAbsent(member.name(), label -> {
+            for (Attribute field : section.body.attributes().values()) {
+                section.requested.add(field.name());
+                labelled.addAll(section.opened.computeIfAbsent(field.name(), label -> {
                     List<HclSection> inner = new ArrayList<>();
-                    add(inner, member.value(), section.path, List.of(label));
+                    add(inner, field.value(), section.path, List.of(label));
                     return inner;
                 }));
             }
@@ -232,19 +232,19 @@ public final class HclSection {
             try {
                 sections.add(new HclSection(document, HclDocument.bodyOf(map), at, own));
             } catch (HclFault fault) {
-                problem(fault.place(), at + ": " + fault.sentence());
+                problem(fault.place(), at + ": " + fault.message());
             }
         }
     }
 
-    /** Records that the setting {@code name} is wrong; the sentence goes on after its name. */
-    public void problem(String name, String breach) {
+    /** Records that the setting {@code name} is wrong; the message goes on after its name. */
+    public void problem(String name, String violation) {
         Attribute attribute = body.attribute(name);
-        problem(attribute == null ? body.place() : attribute.value().place(), pathOf(name) + " " + breach);
+        problem(attribute == null ? body.place() : attribute.value().place(), pathOf(name) + " " + violation);
     }
 
-    private void problem(Place place, String sentence) {
-        document.add(new HclFault(place, sentence));
+    private void problem(Place place, String message) {
+        document.add(new HclFault(place, message));
     }
 
     private String pathOf(String name) {
@@ -252,7 +252,7 @@ public final class HclSection {
     }
 
     private @Nullable HclValue value(String name) {
-        asked.add(name);
+        requested.add(name);
         Attribute attribute = body.attribute(name);
         if (attribute == null) {
             return null;
@@ -261,7 +261,7 @@ public final class HclSection {
             HclValue value = document.value(attribute.value());
             return value instanceof HclValue.Null ? null : value;
         } catch (HclFault fault) {
-            problem(fault.place(), pathOf(name) + ": " + fault.sentence());
+            problem(fault.place(), pathOf(name) + ": " + fault.message());
             return null;
         }
     }
@@ -273,18 +273,18 @@ public final class HclSection {
         return whenAbsent;
     }
 
-    /** Adds a problem for each name that was never asked for, here and in the sections that were read. */
+    /** Adds a problem for each name that was never requested, here and in the sections that were read. */
     void addUnknown(List<HclProblem> problems) {
-        body.attributes().values().forEach(one -> addUnknown(one.name(), one.place(), problems));
-        body.blocks().forEach(one -> addUnknown(one.type(), one.place(), problems));
+        body.attributes().values().forEach(attribute -> addUnknown(attribute.name(), attribute.place(), problems));
+        body.blocks().forEach(block -> addUnknown(block.type(), block.place(), problems));
         opened.values().forEach(sections -> sections.forEach(section -> section.addUnknown(problems)));
     }
 
     private void addUnknown(String name, Place place, List<HclProblem> problems) {
-        if (!asked.contains(name)) {
-            String sentence = (path.isEmpty() ? "The file" : path) + " has no setting " + Excerpt.of(name)
-                    + NearestName.advice(name, asked, "remove it");
-            problems.add(new HclProblem(document.file(), place, sentence));
+        if (!requested.contains(name)) {
+            String message = (path.isEmpty() ? "The file" : path) + " has no setting " + Excerpt.of(name)
+                    + NearestName.advice(name, requested, "remove it");
+            problems.add(new HclProblem(document.file(), place, message));
         }
     }
 }

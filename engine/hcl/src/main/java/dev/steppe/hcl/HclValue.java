@@ -110,10 +110,10 @@ public sealed interface HclValue {
 
     /** A map; keys are ordered by code point. */
     record Mapping(SortedMap<String, HclValue> members, long weight, int depth) implements HclValue {
-        /** The map of {@code members}. */
-        public static Mapping of(Map<String, HclValue> members) {
+        /** The map of {@code fields}. */
+        public static Mapping of(Map<String, HclValue> fields) {
             TreeMap<String, HclValue> ordered = new TreeMap<>(ValueOrder.OF_TEXTS);
-            ordered.putAll(members);
+            ordered.putAll(fields);
             long weight = weightOf(ordered.values());
             for (String key : ordered.keySet()) {
                 weight += BASE_WEIGHT + key.length();

@@ -58,13 +58,13 @@ final class JsonValues {
         }
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
-                Map<String, HclValue> members = new TreeMap<>(ValueOrder.OF_TEXTS);
+                Map<String, HclValue> fields = new TreeMap<>(ValueOrder.OF_TEXTS);
                 while (parser.nextToken() == JsonToken.FIELD_NAME) {
                     String name = parser.currentName();
                     parser.nextToken();
-                    members.put(name, value(parser, depth + 1, budget));
+                    fields.put(name, value(parser, depth + 1, budget));
                 }
-                yield HclValue.Mapping.of(members);
+                yield HclValue.Mapping.of(fields);
             }
             case START_ARRAY -> {
                 List<HclValue> items = new ArrayList<>();

@@ -39,11 +39,11 @@ final class JsonWriter {
             json.append(list.items().isEmpty() ? "[]" : "]");
         } else if (value instanceof Mapping map) {
             String separator = "{";
-            for (Map.Entry<String, HclValue> member : map.members().entrySet()) {
+            for (Map.Entry<String, HclValue> field : map.members().entrySet()) {
                 json.append(separator);
-                quote(member.getKey());
+                quote(field.getKey());
                 json.append(':');
-                write(member.getValue());
+                write(field.getValue());
                 separator = ",";
             }
             json.append(map.members().isEmpty() ? "{}" : "}");
@@ -55,20 +55,20 @@ final class JsonWriter {
     private void quote(String text) {
         json.append('"');
         for (int i = 0; i < text.length(); i++) {
-            char one = text.charAt(i);
-            switch (one) {
-                case '"', '\\' -> json.append('\\').append(one);
+            char c = text.charAt(i);
+            switch (c) {
+                case '"', '\\' -> json.append('\\').append(c);
                 case '\n' -> json.append("\\n");
                 case '\r' -> json.append("\\r");
                 case '\t' -> json.append("\\t");
                 default -> {
-                    if (one < ' ' || "<>&\u2028\u2029".indexOf(one) >= 0) {
+                    if (c < ' ' || "<>&\u2028\u2029".indexOf(c) >= 0) {
                         json.append("\\u");
                         for (int shift = 12; shift >= 0; shift -= 4) {
-                            json.append(HEX.charAt(one >> shift & 15));
+                            json.append(HEX.charAt(c >> shift & 15));
                         }
                     } else {
-                        json.append(one);
+                        json.append(c);
                     }
                 }
             }

@@ -99,9 +99,9 @@ final class LoopRun {
     }
 
     private HclValue map(Map<String, List<HclValue>> groups) {
-        Map<String, HclValue> members = new TreeMap<>(ValueOrder.OF_TEXTS);
-        groups.forEach((key, values) -> members.put(key, loop.isGrouped() ? Sequence.of(values) : values.get(0)));
-        return Mapping.of(members);
+        Map<String, HclValue> fields = new TreeMap<>(ValueOrder.OF_TEXTS);
+        groups.forEach((key, values) -> fields.put(key, loop.isGrouped() ? Sequence.of(values) : values.get(0)));
+        return Mapping.of(fields);
     }
 
     /** The text of a loop in a template, whose results are texts. */

@@ -61,8 +61,8 @@ final class NumberFunctions {
         BigInteger value = BigInteger.ZERO;
         boolean isNumber = text.length() > start && text.length() <= DIGITS_MAX;
         for (int i = start; i < text.length() && isNumber; i++) {
-            char one = text.charAt(i);
-            int digit = DIGITS.indexOf(base <= 36 && one < 128 ? Character.toLowerCase(one) : one);
+            char c = text.charAt(i);
+            int digit = DIGITS.indexOf(base <= 36 && c < 128 ? Character.toLowerCase(c) : c);
             isNumber = digit >= 0 && digit < base;
             value = value.multiply(BigInteger.valueOf(base)).add(BigInteger.valueOf(digit));
         }

@@ -39,13 +39,13 @@ final class Replacement {
         }
     }
 
-    private static boolean isNamePart(char one) {
-        return one == '_' || (one < 128 && Character.isLetterOrDigit(one));
+    private static boolean isNamePart(char c) {
+        return c == '_' || (c < 128 && Character.isLetterOrDigit(c));
     }
 
     private static String group(String name, Matcher match) {
         String text = null;
-        if (name.chars().allMatch(one -> one >= '0' && one <= '9')) {
+        if (name.chars().allMatch(c -> c >= '0' && c <= '9')) {
             int number = name.length() > 6 ? Integer.MAX_VALUE : Integer.parseInt(name, 0, name.length(), 10);
             text = number <= match.groupCount() ? match.group(number) : null;
         } else if (match.pattern().namedGroups().containsKey(name)) {

@@ -21,7 +21,7 @@ public final class Scope {
     /** Values under one name that are computed when they are used, such as {@code local}. */
     public interface Namespace {
         /** The value of {@code name}; the fault says that there is none. */
-        HclValue member(String name, Place place) throws HclFault;
+        HclValue field(String name, Place place) throws HclFault;
 
         /** All values. */
         HclValue all(Place place) throws HclFault;

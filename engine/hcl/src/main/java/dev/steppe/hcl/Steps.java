@@ -39,7 +39,7 @@ final class Steps {
                 name = evaluator.key(evaluator.evaluate(index.key(), scope), index.place());
             }
             if (name != null) {
-                return follow(namespace.member(name, first.place()), steps.subList(1, steps.size()));
+                return follow(namespace.field(name, first.place()), steps.subList(1, steps.size()));
             }
         }
         return follow(evaluator.charged(namespace.all(root.place())), steps);
@@ -64,7 +64,7 @@ final class Steps {
                 value = splat(value, splat);
             } else if (step instanceof Step.Attribute attribute) {
                 evaluator.spend(attribute.name().length(), attribute.place());
-                value = member(value, attribute.name(), attribute.place());
+                value = field(value, attribute.name(), attribute.place());
             } else if (step instanceof Step.Index index) {
                 HclValue key = evaluator.charged(evaluator.evaluate(index.key(), scope));
                 value = item(value, key, index.place());
@@ -94,26 +94,26 @@ final class Steps {
         return value instanceof Null ? List.of() : List.of(value);
     }
 
-    private static HclValue member(HclValue value, String name, Place place) throws HclFault {
+    private static HclValue field(HclValue value, String name, Place place) throws HclFault {
         if (!(value instanceof Mapping map)) {
             throw new HclFault(
                     place, "There is no " + Excerpt.of(name) + " in " + Excerpt.of(value) + "; only a map has members");
         }
-        HclValue member = map.members().get(name);
-        if (member == null) {
+        HclValue field = map.members().get(name);
+        if (field == null) {
             throw new HclFault(
                     place,
                     () -> "The map has no member " + Excerpt.of(name)
                             + NearestName.advice(
                                     name, map.members().keySet(), "add it, or write lookup(map, key, default)"));
         }
-        return member;
+        return field;
     }
 
-    /** Item {@code key} of a list, or the member of a map. */
+    /** Item {@code key} of a list, or the field of a map. */
     static HclValue item(HclValue value, HclValue key, Place place) throws HclFault {
         if (!(value instanceof Sequence list) || list.isSet()) {
-            return member(value, Evaluator.keyText(key, place), place);
+            return field(value, Evaluator.keyText(key, place), place);
         }
         BigDecimal number = Conversion.number(key);
         if (number == null

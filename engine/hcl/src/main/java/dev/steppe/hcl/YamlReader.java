@@ -131,32 +131,32 @@ final class YamlReader {
 
     /** The keys of a mapping win over merged ones, and those merged first over those merged later. */
     private HclValue mapping(int depth) throws HclFault {
-        Map<String, HclValue> members = new TreeMap<>(ValueOrder.OF_TEXTS);
+        Map<String, HclValue> fields = new TreeMap<>(ValueOrder.OF_TEXTS);
         for (Event event = events.next(); event.getEventId() != Event.ID.MappingEnd; event = events.next()) {
             HclValue key = node(event, depth + 1);
             HclValue value = node(events.next(), depth + 1);
             if (event instanceof ScalarEvent scalar
                     && scalar.isPlain()
                     && scalar.getValue().equals("<<")) {
-                merge(value, members, event);
+                merge(value, fields, event);
                 continue;
             }
             String name = key instanceof Null ? "null" : Conversion.text(key);
             if (name == null) {
                 throw fault(event, "a key is " + key.kind() + "; it must be a text");
             }
-            members.put(name, value);
+            fields.put(name, value);
         }
-        return Mapping.of(members);
+        return Mapping.of(fields);
     }
 
-    private void merge(HclValue value, Map<String, HclValue> members, Event key) throws HclFault {
+    private void merge(HclValue value, Map<String, HclValue> fields, Event key) throws HclFault {
         for (HclValue source : value instanceof Sequence list ? list.items() : List.of(value)) {
             if (!(source instanceof Mapping map)) {
                 throw fault(key, "<< merges " + source.kind() + "; it must be a map or a list of maps");
             }
             budget.spend((long) WorkBudget.VALUE_STEPS * map.members().size());
-            map.members().forEach(members::putIfAbsent);
+            map.members().forEach(fields::putIfAbsent);
         }
     }
 }

@@ -39,11 +39,11 @@ final class YamlWriter {
                 isFirst = false;
             }
         } else if (value instanceof Mapping map && isBlock(map)) {
-            for (Map.Entry<String, HclValue> member : map.members().entrySet()) {
+            for (Map.Entry<String, HclValue> field : map.members().entrySet()) {
                 indent(isFirst ? 0 : indentation);
-                quote(member.getKey());
+                quote(field.getKey());
                 yaml.append(':');
-                HclValue inner = member.getValue();
+                HclValue inner = field.getValue();
                 int deeper = inner instanceof Sequence ? indentation : indentation + 2;
                 if (isBlock(inner)) {
                     yaml.append('\n');
@@ -86,7 +86,7 @@ final class YamlWriter {
                 && !text.endsWith("\n\n")
                 && !text.contains(" \n")
                 && !text.endsWith(" ")
-                && text.chars().allMatch(one -> one == '\n' || !Character.isISOControl(one));
+                && text.chars().allMatch(c -> c == '\n' || !Character.isISOControl(c));
     }
 
     private void lines(String text, int indentation) {
@@ -101,17 +101,17 @@ final class YamlWriter {
     private void quote(String text) {
         yaml.append('"');
         for (int i = 0; i < text.length(); i++) {
-            char one = text.charAt(i);
-            switch (one) {
-                case '"', '\\' -> yaml.append('\\').append(one);
+            char c = text.charAt(i);
+            switch (c) {
+                case '"', '\\' -> yaml.append('\\').append(c);
                 case '\n' -> yaml.append("\\n");
                 case '\r' -> yaml.append("\\r");
                 case '\t' -> yaml.append("\\t");
                 default -> {
-                    if (Character.isISOControl(one)) {
-                        yaml.append("\\x").append(HexFormat.of().withUpperCase().toHexDigits((byte) one));
+                    if (Character.isISOControl(c)) {
+                        yaml.append("\\x").append(HexFormat.of().withUpperCase().toHexDigits((byte) c));
                     } else {
-                        yaml.append(one);
+                        yaml.append(c);
                     }
                 }
             }

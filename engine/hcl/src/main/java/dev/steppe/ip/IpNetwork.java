@@ -34,13 +34,12 @@ public record IpNetwork(int bits, BigInteger first, int length) {
     private static int number(String digits, int maxDigits) {
         boolean isNumber = !digits.isEmpty()
                 && digits.length() <= maxDigits
-                && digits.chars().allMatch(one -> one >= '0' && one <= '9');
+                && digits.chars().allMatch(c -> c >= '0' && c <= '9');
         return isNumber ? Integer.parseInt(digits, 0, digits.length(), 10) : -1;
     }
 
     private static byte @Nullable [] bytes(String address) {
-        if (address.indexOf(':') >= 0
-                && address.chars().allMatch(one -> "0123456789abcdefABCDEF:.".indexOf(one) >= 0)) {
+        if (address.indexOf(':') >= 0 && address.chars().allMatch(c -> "0123456789abcdefABCDEF:.".indexOf(c) >= 0)) {
             try {
                 return InetAddress.getByName(address).getAddress(); // A text with a colon is never looked up.
             } catch (UnknownHostException e) {

@@ -23,8 +23,7 @@ public final class DurationText {
             int unit = endOf(text, digits, false);
             long worth = worthNanos(text.substring(digits, unit));
             String amount = text.substring(at, digits);
-            boolean isNumber =
-                    amount.chars().anyMatch(one -> one != '.') && amount.indexOf('.') == amount.lastIndexOf('.');
+            boolean isNumber = amount.chars().anyMatch(c -> c != '.') && amount.indexOf('.') == amount.lastIndexOf('.');
             if (worth == 0 || !isNumber || amount.length() > AMOUNT_MAX_CHARS) {
                 return -1;
             }

@@ -78,16 +78,16 @@ public record NumberText(BigDecimal value, @Nullable BigDecimal grouped, char de
         }
         StringBuilder plain = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
-            char one = text.charAt(i);
-            int digit = Character.digit(one, 10);
+            char c = text.charAt(i);
+            int digit = Character.digit(c, 10);
             if (digit >= 0) {
                 plain.append((char) ('0' + digit));
-            } else if (Character.isSpaceChar(one) || one == '\u2019' || one == '_') {
+            } else if (Character.isSpaceChar(c) || c == '\u2019' || c == '_') {
                 plain.append(APOSTROPHE);
-            } else if (one == '\u2212') {
+            } else if (c == '\u2212') {
                 plain.append('-');
-            } else if (".,'+-eE".indexOf(one) >= 0) {
-                plain.append(one);
+            } else if (".,'+-eE".indexOf(c) >= 0) {
+                plain.append(c);
             } else {
                 return null;
             }
@@ -106,17 +106,16 @@ public record NumberText(BigDecimal value, @Nullable BigDecimal grouped, char de
         char mark = 0;
         int groupLength = 0;
         for (int i = 0; i < digits.length(); i++) {
-            char one = digits.charAt(i);
-            if (one >= '0' && one <= '9') {
-                plain.append(one);
+            char c = digits.charAt(i);
+            if (c >= '0' && c <= '9') {
+                plain.append(c);
                 groupLength++;
             } else {
-                boolean fits =
-                        mark == 0 ? groupLength >= 1 && groupLength <= GROUP : one == mark && groupLength == GROUP;
-                if (!fits || ".,'".indexOf(one) < 0) {
+                boolean fits = mark == 0 ? groupLength >= 1 && groupLength <= GROUP : c == mark && groupLength == GROUP;
+                if (!fits || ".,'".indexOf(c) < 0) {
                     return null;
                 }
-                mark = one;
+                mark = c;
                 groupLength = 0;
             }
         }
@@ -124,6 +123,6 @@ public record NumberText(BigDecimal value, @Nullable BigDecimal grouped, char de
     }
 
     private static boolean isDigits(String text) {
-        return !text.isEmpty() && text.chars().allMatch(one -> one >= '0' && one <= '9');
+        return !text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9');
     }
 }

@@ -135,7 +135,7 @@ final class ExpressionFuzzTest {
             new Evaluator(FUNCTIONS, budget).evaluate(HclFile.parseExpression(text), SCOPE);
             return true;
         } catch (HclFault fault) {
-            return fault.sentence().isEmpty();
+            return fault.message().isEmpty();
         }
     }
 

@@ -53,9 +53,9 @@ final class ExpressionPrinter {
         if (tree instanceof Items items) {
             return "[" + joined(items.items()) + "]";
         }
-        if (tree instanceof Members members) {
-            return members.members().stream()
-                    .map(member -> text(member.key()) + " = " + text(member.value()))
+        if (tree instanceof Members fields) {
+            return fields.members().stream()
+                    .map(field -> text(field.key()) + " = " + text(field.value()))
                     .collect(Collectors.joining(", ", "{", "}"));
         }
         return tree instanceof Loop loop ? loop(loop) : "(" + text(((Group) tree).inner()) + ")";
@@ -73,11 +73,16 @@ final class ExpressionPrinter {
 
     private static String escaped(String text) {
         StringBuilder escaped = new StringBuilder();
-        text.codePoints().forEach(one -> {
-            if (one < ' ' || one == '"' || one == '\\' || one == '$' || one == '%' || one > 126) {
-                escaped.append(String.format("\\U%08x", one));
+        text.codePoints().forEach(codePoint -> {
+            if (codePoint < ' '
+                    || codePoint == '"'
+                    || codePoint == '\\'
+                    || codePoint == '$'
+                    || codePoint == '%'
+                    || codePoint > 126) {
+                escaped.append(String.format("\\U%08x", codePoint));
             } else {
-                escaped.appendCodePoint(one);
+                escaped.appendCodePoint(codePoint);
             }
         });
         return escaped.toString();

@@ -86,11 +86,11 @@ final class ExpressionRoundTripTest {
             case 0 -> new Group(tree(inner), AT);
             case 1 -> new Items(trees(inner), AT);
             case 2 -> {
-                List<Member> members = new ArrayList<>();
+                List<Member> fields = new ArrayList<>();
                 for (Expression value : trees(inner)) {
-                    members.add(new Member(random.nextBoolean() ? text() : new Group(tree(inner), AT), value));
+                    fields.add(new Member(random.nextBoolean() ? text() : new Group(tree(inner), AT), value));
                 }
-                yield new Members(List.copyOf(members), AT);
+                yield new Members(List.copyOf(fields), AT);
             }
             case 3 -> {
                 List<Expression> arguments = trees(inner);

@@ -26,7 +26,7 @@ final class ExpressionTest {
     private static Scope.Namespace empty(String namespace) {
         return new Scope.Namespace() {
             @Override
-            public HclValue member(String name, Place place) throws HclFault {
+            public HclValue field(String name, Place place) throws HclFault {
                 throw new HclFault(place, "There is no " + namespace + "." + name);
             }
 
@@ -58,15 +58,15 @@ final class ExpressionTest {
         List<String> differences = new ArrayList<>();
         List<Case> cases =
                 GoldenCases.read(ExpressionTest.class, "expressions.txt").cases();
-        for (Case one : cases) {
+        for (Case example : cases) {
             String value;
             try {
-                value = value(one.input(), Functions.withFiles());
+                value = value(example.input(), Functions.withFiles());
             } catch (HclFault fault) {
-                value = "\"fault: " + fault.sentence().replace('"', '\'') + '"';
+                value = "\"fault: " + fault.message().replace('"', '\'') + '"';
             }
-            if (!rounded(one.expected()).equals(rounded(value))) {
-                differences.add(one.input() + "=> " + value + " instead of " + one.expected());
+            if (!rounded(example.expected()).equals(rounded(value))) {
+                differences.add(example.input() + "=> " + value + " instead of " + example.expected());
             }
         }
         assertEquals(List.of(), differences);
@@ -76,15 +76,16 @@ final class ExpressionTest {
     @Test
     void explainsEachMistake() throws Exception {
         List<String> differences = new ArrayList<>();
-        for (Case one : GoldenCases.read(ExpressionTest.class, "mistakes.txt").cases()) {
-            String sentence;
+        for (Case example :
+                GoldenCases.read(ExpressionTest.class, "mistakes.txt").cases()) {
+            String message;
             try {
-                sentence = "the value " + value(one.input(), Functions.withFiles());
+                message = "the value " + value(example.input(), Functions.withFiles());
             } catch (HclFault fault) {
-                sentence = fault.place().line() - 1 + ":" + fault.place().column() + " " + fault.sentence();
+                message = fault.place().line() - 1 + ":" + fault.place().column() + " " + fault.message();
             }
-            if (!sentence.equals(one.expected())) {
-                differences.add(one.input() + "=> " + sentence);
+            if (!message.equals(example.expected())) {
+                differences.add(example.input() + "=> " + message);
             }
         }
         assertEquals(List.of(), differences);

@@ -45,7 +45,7 @@ final class HclDocumentTest {
         return HclDocument.parse("agent.hcl", text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static List<String> sentences(HclDocument document) {
+    private static List<String> messages(HclDocument document) {
         return document.problems().stream().map(HclProblem::text).toList();
     }
 
@@ -69,7 +69,7 @@ final class HclDocumentTest {
                         .map(volume -> volume.labels().get(0) + " " + volume.text("path", ""))
                         .toList());
         assertEquals("agent.hcl:" + (text.equals(HCL) ? 1 : 2), root.source("name"));
-        assertEquals(List.of(), sentences(document));
+        assertEquals(List.of(), messages(document));
     }
 
     @Test
@@ -116,13 +116,13 @@ final class HclDocumentTest {
                         "agent.hcl: ports.rpc: foo is a name, and only constants may stand here; write a text in quotes,"
                                 + " and $${ for the characters ${ (line 9, column 9)",
                         "agent.hcl: The file has no setting clinet; did you mean client? (line 11, column 1)"),
-                sentences(document));
+                messages(document));
     }
 
     @Test
     void reportsBrokenSyntax() {
         assertEquals(
                 List.of("agent.hcl: The block server has no closing brace; add a } (line 1, column 1)"),
-                sentences(document("server {\n")));
+                messages(document("server {\n")));
     }
 }

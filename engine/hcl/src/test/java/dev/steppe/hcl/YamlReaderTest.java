@@ -56,7 +56,7 @@ final class YamlReaderTest {
                 "- ".repeat(10_000))) {
             assertTrue(
                     assertThrows(HclFault.class, () -> json(yaml), yaml)
-                                    .sentence()
+                                    .message()
                                     .length()
                             > 10,
                     yaml);

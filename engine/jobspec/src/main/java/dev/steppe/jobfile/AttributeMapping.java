@@ -131,15 +131,15 @@ final class AttributeMapping {
         if (!(value instanceof Mapping map)) {
             return null;
         }
-        Map<String, Json> members = new LinkedHashMap<>();
-        for (Map.Entry<String, HclValue> member : map.members().entrySet()) {
-            Json item = json(member.getValue(), written, kind);
+        Map<String, Json> fields = new LinkedHashMap<>();
+        for (Map.Entry<String, HclValue> field : map.members().entrySet()) {
+            Json item = json(field.getValue(), written, kind);
             if (item == null) {
-                throw misfit(written.place(), member.getValue(), kind);
+                throw misfit(written.place(), field.getValue(), kind);
             }
-            members.put(member.getKey(), item);
+            fields.put(field.getKey(), item);
         }
-        return new Json.Obj(members, place(written.place()));
+        return new Json.Obj(fields, place(written.place()));
     }
 
     /** Any value as it is. */
@@ -158,9 +158,9 @@ final class AttributeMapping {
                     list.items().stream().map(item -> free(item, place)).toList(), place);
         }
         if (value instanceof Mapping map) {
-            Map<String, Json> members = new LinkedHashMap<>();
-            map.members().forEach((name, member) -> members.put(name, free(member, place)));
-            return new Json.Obj(members, place);
+            Map<String, Json> fields = new LinkedHashMap<>();
+            map.members().forEach((name, field) -> fields.put(name, free(field, place)));
+            return new Json.Obj(fields, place);
         }
         return new Json.Null(place);
     }

@@ -40,7 +40,7 @@ final class BlockMapping {
     }
 
     /** A block that is being translated. */
-    private record Open(HclBody body, Scope scope, BlockType type, String path, Map<String, Json> members) {
+    private record Open(HclBody body, Scope scope, BlockType type, String path, Map<String, Json> fields) {
         String pathOf(String name) {
             return path.isEmpty() ? name : path + "." + name;
         }
@@ -72,13 +72,13 @@ final class BlockMapping {
         }
         for (Part part : type.parts().values()) {
             if (!part.whenAbsent().isEmpty()) {
-                open.members().putIfAbsent(part.member(), constant(part.whenAbsent(), body.place()));
+                open.fields().putIfAbsent(part.jsonField(), constant(part.whenAbsent(), body.place()));
             }
         }
         if (type.name().equals("task") && vault != null) {
-            open.members().putIfAbsent("Vault", vault);
+            open.fields().putIfAbsent("Vault", vault);
         }
-        Json.Obj object = new Json.Obj(open.members(), AttributeMapping.place(body.place()));
+        Json.Obj object = new Json.Obj(open.fields(), AttributeMapping.place(body.place()));
         names.put(object, path);
         return object;
     }
@@ -104,20 +104,20 @@ final class BlockMapping {
             try {
                 Json json = attributes.json(attribute, open.scope(), part.kind());
                 if (json != null) {
-                    open.members().put(part.member(), json);
+                    open.fields().put(part.jsonField(), json);
                     names.put(json, open.pathOf(name));
                 }
             } catch (HclFault fault) {
-                findings.add(fault.place(), sentence(open.pathOf(name), fault));
+                findings.add(fault.place(), message(open.pathOf(name), fault));
             }
         }
     }
 
-    /** Sentences about the value go on after its name, those about a part of the expression are whole. */
-    private static String sentence(String path, HclFault fault) {
+    /** Messages about the value go on after its name, those about a part of the expression are whole. */
+    private static String message(String path, HclFault fault) {
         boolean isAboutValue =
-                fault.sentence().startsWith("is ") || fault.sentence().startsWith("contains ");
-        return path + (isAboutValue ? " " : ": ") + fault.sentence();
+                fault.message().startsWith("is ") || fault.message().startsWith("contains ");
+        return path + (isAboutValue ? " " : ": ") + fault.message();
     }
 
     private void unknown(Open open, String name, Place place, boolean isBlock) {
@@ -166,7 +166,7 @@ final class BlockMapping {
         } else if (part.kind().isSingle() && earlier != null) {
             problem = path + " stands here twice; put all into the one on line "
                     + earlier.get(0).block().place().line();
-        } else if (part.kind().isSingle() && open.members().containsKey(part.member())) {
+        } else if (part.kind().isSingle() && open.fields().containsKey(part.jsonField())) {
             problem = path + " is set as an attribute too; keep one of them";
         }
         if (problem != null) {
@@ -193,16 +193,16 @@ final class BlockMapping {
             return;
         }
         if (part.kind().isSingle()) {
-            open.members().put(part.member(), objects.get(0));
+            open.fields().put(part.jsonField(), objects.get(0));
         } else if (part.kind() == Kind.KEYED) {
-            open.members().put(part.member(), new Json.Obj(byLabel, place));
+            open.fields().put(part.jsonField(), new Json.Obj(byLabel, place));
         } else if (part.kind() == Kind.IDENTITIES) {
-            Identities.add(objects, open.members());
+            Identities.add(objects, open.fields());
         } else {
-            open.members().put(part.member(), new Json.Arr(objects, place));
+            open.fields().put(part.jsonField(), new Json.Arr(objects, place));
         }
-        if (!part.kind().isSingle() && open.members().containsKey(part.member())) {
-            names.put(open.members().get(part.member()), open.pathOf(part.name()));
+        if (!part.kind().isSingle() && open.fields().containsKey(part.jsonField())) {
+            names.put(open.fields().get(part.jsonField()), open.pathOf(part.name()));
         }
     }
 
@@ -217,7 +217,7 @@ final class BlockMapping {
                 names.put(json, path);
                 return json;
             } catch (HclFault fault) {
-                findings.add(fault.place(), path + ": " + fault.sentence());
+                findings.add(fault.place(), path + ": " + fault.message());
                 return null;
             }
         }
@@ -229,7 +229,7 @@ final class BlockMapping {
             try {
                 body = Conditions.plain(body);
             } catch (HclFault fault) {
-                findings.add(fault.place(), path + "." + fault.sentence());
+                findings.add(fault.place(), path + "." + fault.message());
                 return null;
             }
         }
@@ -238,10 +238,10 @@ final class BlockMapping {
             Json.Place labelAt = AttributeMapping.place(block.labels().get(0).place());
             Json name = new Json.Text(label, labelAt);
             switch (part.kind()) {
-                case VALUED -> object.members().put("Value", name);
-                case LABELLED -> object.members().put("Label", name);
-                case VERTICAL -> object.members().put("Type", new Json.Text("vertical_" + label, labelAt));
-                default -> object.members().put("Name", name);
+                case VALUED -> object.fields().put("Value", name);
+                case LABELLED -> object.fields().put("Label", name);
+                case VERTICAL -> object.fields().put("Type", new Json.Text("vertical_" + label, labelAt));
+                default -> object.fields().put("Name", name);
             }
             names.put(name, path);
         }
@@ -249,9 +249,9 @@ final class BlockMapping {
             findings.add(block.place(), path + " scales nothing; write scaling \"cpu\" or scaling \"mem\"");
         }
         if (part.kind() == Kind.CONDITIONS) {
-            Conditions.complete(object.members(), AttributeMapping.place(block.place()));
+            Conditions.complete(object.fields(), AttributeMapping.place(block.place()));
         } else if (part.kind() == Kind.NETWORKS) {
-            Ports.divide(object.members()).forEach(ports -> names.put(ports, path + ".port"));
+            Ports.divide(object.fields()).forEach(ports -> names.put(ports, path + ".port"));
         }
         return object;
     }
@@ -268,7 +268,7 @@ final class BlockMapping {
                 texts.put(attribute.name(), json);
                 names.put(json, path + "." + attribute.name());
             } catch (HclFault fault) {
-                findings.add(fault.place(), sentence(path + "." + attribute.name(), fault));
+                findings.add(fault.place(), message(path + "." + attribute.name(), fault));
             }
         }
         for (Block block : scoped.block().body().blocks()) {

@@ -28,7 +28,7 @@ final class ContentMapping {
     }
 
     Json.Obj object(HclBody body, Scope scope) throws HclFault {
-        Map<String, Json> members = new TreeMap<>();
+        Map<String, Json> fields = new TreeMap<>();
         for (Attribute attribute : body.attributes().values()) {
             HclValue value = evaluator.evaluate(attribute.value(), scope);
             Place at = attribute.value().place();
@@ -37,7 +37,7 @@ final class ContentMapping {
             Json json = AttributeMapping.free(value, place);
             if (!(json instanceof Json.Null)) {
                 boolean isLikeBlock = attribute.value() instanceof Expression.Members;
-                members.put(attribute.name(), isLikeBlock ? new Json.Arr(List.of(json), place) : json);
+                fields.put(attribute.name(), isLikeBlock ? new Json.Arr(List.of(json), place) : json);
             }
         }
         Map<String, List<Json>> blocks = new TreeMap<>();
@@ -49,13 +49,13 @@ final class ContentMapping {
                 json = new Json.Obj(Map.of(labels.get(i).text(), new Json.Arr(List.of(json), place)), place);
             }
             String type = block.block().type();
-            if (members.containsKey(type)) {
+            if (fields.containsKey(type)) {
                 throw new HclFault(block.block().place(), type + " is set as an attribute too; remove one of them");
             }
             blocks.computeIfAbsent(type, unused -> new ArrayList<>()).add(json);
         }
         blocks.forEach(
-                (type, list) -> members.put(type, new Json.Arr(list, list.get(0).place())));
-        return new Json.Obj(members, AttributeMapping.place(body.place()));
+                (type, list) -> fields.put(type, new Json.Arr(list, list.get(0).place())));
+        return new Json.Obj(fields, AttributeMapping.place(body.place()));
     }
 }

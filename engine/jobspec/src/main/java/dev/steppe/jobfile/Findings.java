@@ -32,8 +32,8 @@ final class Findings {
     }
 
     /** Records a problem of the job file; only the first 100 are kept. */
-    void add(Place place, String sentence) {
-        add(new HclProblem(file, place, sentence));
+    void add(Place place, String message) {
+        add(new HclProblem(file, place, message));
     }
 
     void add(HclFault fault) {
@@ -44,7 +44,7 @@ final class Findings {
         if (isFull() || (!secrets.isEmpty() && ++searchCount > SEARCHES_MAX)) {
             return;
         }
-        HclProblem shown = new HclProblem(problem.file(), problem.place(), withoutSecrets(problem.sentence()));
+        HclProblem shown = new HclProblem(problem.file(), problem.place(), withoutSecrets(problem.message()));
         if (!found.contains(shown)) {
             found.add(shown);
         }
@@ -76,7 +76,7 @@ final class Findings {
         return length < whole.length() ? shown + "…" : shown.toString();
     }
 
-    /** Keeps the value of a sensitive variable out of all sentences. */
+    /** Keeps the value of a sensitive variable out of all messages. */
     void hide(String secret) {
         if (secret.length() >= SECRET_MIN_CHARS) {
             secrets.add(secret);
@@ -90,7 +90,8 @@ final class Findings {
     /** Whether {@code place} of the job file has a problem already. A computed block has the same place each time. */
     boolean has(Place place) {
         return found.stream()
-                .anyMatch(one -> one.place().equals(place) && one.file().equals(file));
+                .anyMatch(problem ->
+                        problem.place().equals(place) && problem.file().equals(file));
     }
 
     /** Whether further problems would not be kept, so that looking for them is in vain. */
@@ -101,9 +102,9 @@ final class Findings {
     /** All problems, those of other files first, then in the order of the job file. */
     List<HclProblem> inOrder() {
         List<HclProblem> ordered = new ArrayList<>(found);
-        ordered.sort(Comparator.comparing((HclProblem one) -> one.file().equals(file))
-                .thenComparing(one -> one.place().line())
-                .thenComparing(one -> one.place().column()));
+        ordered.sort(Comparator.comparing((HclProblem problem) -> problem.file().equals(file))
+                .thenComparing(problem -> problem.place().line())
+                .thenComparing(problem -> problem.place().column()));
         return ordered;
     }
 }

@@ -105,7 +105,7 @@ final class HclJob {
                         ? text.value().length()
                         : value instanceof Json.Num number ? number.digits().length() : 0);
         if (levels > 0 && value instanceof Json.Obj object) {
-            for (Map.Entry<String, Json> field : object.members().entrySet()) {
+            for (Map.Entry<String, Json> field : object.fields().entrySet()) {
                 left = left < 0
                         ? left
                         : charsLeft(
@@ -124,7 +124,7 @@ final class HclJob {
     /** The first list or object that is below {@code levels} others; null if there is none. */
     private static @Nullable Json below(Json value, int levels) {
         Collection<Json> parts = value instanceof Json.Obj object
-                ? object.members().values()
+                ? object.fields().values()
                 : value instanceof Json.Arr list ? list.items() : null;
         if (parts == null || levels == 0) {
             return parts == null ? null : value;
@@ -221,28 +221,28 @@ final class HclJob {
 
     /** Adds the id and name that the label gives, and a group for each task that stands directly in the job. */
     private void complete(Json.Obj document, Block block) {
-        Map<String, Json> members = document.members();
+        Map<String, Json> fields = document.fields();
         if (block.labels().size() == 1) {
             Label label = block.labels().get(0);
             Json name = new Json.Text(label.text(), AttributeMapping.place(label.place()));
-            members.putIfAbsent("ID", name);
-            members.putIfAbsent("Name", name);
+            fields.putIfAbsent("ID", name);
+            fields.putIfAbsent("Name", name);
         } else {
             findings.add(block.place(), "The job needs one label; write job \"NAME\" { … }");
         }
-        if (members.remove("Tasks") instanceof Json.Arr tasks) {
+        if (fields.remove("Tasks") instanceof Json.Arr tasks) {
             List<Json> groups = new ArrayList<>();
             for (Json task : tasks.items()) {
                 Map<String, Json> group = new LinkedHashMap<>();
-                Json name = task instanceof Json.Obj object ? object.member("Name") : null;
+                Json name = task instanceof Json.Obj object ? object.field("Name") : null;
                 group.put("Name", name == null ? new Json.Null(task.place()) : name);
                 group.put("Tasks", new Json.Arr(List.of(task), task.place()));
                 groups.add(new Json.Obj(group, task.place()));
             }
-            if (members.get("TaskGroups") instanceof Json.Arr others) {
+            if (fields.get("TaskGroups") instanceof Json.Arr others) {
                 groups.addAll(others.items());
             }
-            members.put("TaskGroups", new Json.Arr(groups, tasks.place()));
+            fields.put("TaskGroups", new Json.Arr(groups, tasks.place()));
         }
     }
 }

@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Divides the identities of a task: the default one has a member of its own. */
+/** Divides the identities of a task: the default one has a field of its own. */
 final class Identities {
     private Identities() {}
 
     static void add(List<Json> identities, Map<String, Json> task) {
         List<Json> others = new ArrayList<>();
         for (Json identity : identities) {
-            Json name = identity instanceof Json.Obj object ? object.member("Name") : null;
+            Json name = identity instanceof Json.Obj object ? object.field("Name") : null;
             boolean isDefault = !(name instanceof Json.Text text)
                     || text.value().isEmpty()
                     || text.value().equals("default");

@@ -32,7 +32,7 @@ public sealed interface JobFileReading {
             problems = List.copyOf(problems);
         }
 
-        /** One sentence for each problem, with file, line and column. */
+        /** One message for each problem, with file, line and column. */
         public List<String> sentences() {
             return problems.stream().map(HclProblem::text).toList();
         }

@@ -30,7 +30,7 @@ final class LocalValues implements Scope.Namespace {
     }
 
     @Override
-    public HclValue member(String name, Place place) throws HclFault {
+    public HclValue field(String name, Place place) throws HclFault {
         HclValue value = known.get(name);
         if (value != null) {
             return value;
@@ -57,7 +57,7 @@ final class LocalValues implements Scope.Namespace {
     @Override
     public HclValue all(Place place) throws HclFault {
         for (String name : written.keySet()) {
-            member(name, place);
+            field(name, place);
         }
         return HclValue.Mapping.of(known);
     }

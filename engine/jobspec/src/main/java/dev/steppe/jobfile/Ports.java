@@ -17,7 +17,7 @@ final class Ports {
         List<Json> fixed = new ArrayList<>();
         List<Json> dynamic = new ArrayList<>();
         for (Json port : ports.items()) {
-            Json number = port instanceof Json.Obj object ? object.member("Value") : null;
+            Json number = port instanceof Json.Obj object ? object.field("Value") : null;
             (number == null || number.isEmpty() ? dynamic : fixed).add(port);
         }
         Json fixedList = new Json.Arr(fixed, ports.place());

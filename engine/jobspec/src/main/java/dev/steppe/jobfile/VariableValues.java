@@ -38,7 +38,7 @@ final class VariableValues implements Scope.Namespace {
         if (value instanceof HclValue.Sequence list) {
             list.items().forEach(item -> hide(variable, item));
         } else if (value instanceof HclValue.Mapping map) {
-            map.members().values().forEach(member -> hide(variable, member));
+            map.members().values().forEach(field -> hide(variable, field));
         } else {
             findings.hide(String.valueOf(Conversion.text(value)));
         }
@@ -138,12 +138,12 @@ final class VariableValues implements Scope.Namespace {
                 if (!isMet) {
                     String message = Conversion.text(evaluator.evaluate(rule.message(), scope));
                     HclProblem source = sources.get(variable.name());
-                    String sentence = "The value of " + variable.name() + " breaks the rule on line "
+                    String reason = "The value of " + variable.name() + " breaks the rule on line "
                             + rule.place().line() + ": " + message;
                     if (source == null) {
-                        findings.add(rule.place(), sentence);
+                        findings.add(rule.place(), reason);
                     } else {
-                        findings.add(new HclProblem(source.file(), source.place(), sentence));
+                        findings.add(new HclProblem(source.file(), source.place(), reason));
                     }
                     return;
                 }
@@ -155,7 +155,7 @@ final class VariableValues implements Scope.Namespace {
     }
 
     @Override
-    public HclValue member(String name, Place place) throws HclFault {
+    public HclValue field(String name, Place place) throws HclFault {
         HclValue value = values.get(name);
         if (value != null) {
             return value;

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a job file writes the members of the JSON document that was made of it, so that problems of the document are
+ * How a job file writes the fields of the JSON document that was made of it, so that problems of the document are
  * reported in the words of the file.
  */
 final class WrittenNames {
@@ -26,7 +26,9 @@ final class WrittenNames {
     /** A name of a user inside a message: at most 100 characters, without control characters. */
     static String printable(String name) {
         StringBuilder shown = new StringBuilder();
-        name.codePoints().limit(100).forEach(one -> shown.appendCodePoint(Character.isISOControl(one) ? '?' : one));
+        name.codePoints()
+                .limit(100)
+                .forEach(codePoint -> shown.appendCodePoint(Character.isISOControl(codePoint) ? '?' : codePoint));
         return shown.toString();
     }
 
@@ -52,8 +54,8 @@ final class WrittenNames {
             }
         }
         String value = at instanceof Json.Text text && missing.isEmpty() ? text.value() : null;
-        String sentence = (subject.isEmpty() ? "The job" : subject) + " " + inWordsOfFile(problem.breach(), value);
-        return new HclProblem(file, new Place(problem.line(), problem.column()), sentence);
+        String message = (subject.isEmpty() ? "The job" : subject) + " " + inWordsOfFile(problem.breach(), value);
+        return new HclProblem(file, new Place(problem.line(), problem.column()), message);
     }
 
     private static @Nullable Json step(Json at, String step) {
@@ -61,31 +63,31 @@ final class WrittenNames {
             int index = Integer.parseInt(step, 0, step.length() - 1, 10);
             return index < list.items().size() ? list.items().get(index) : null;
         }
-        return at instanceof Json.Obj object ? object.member(step) : null;
+        return at instanceof Json.Obj object ? object.field(step) : null;
     }
 
-    /** Replaces names of members by those of attributes, but not in {@code value}, which the user wrote. */
-    private static String inWordsOfFile(String breach, @Nullable String value) {
-        if (value != null && !value.isEmpty() && breach.contains(value)) {
-            int start = breach.indexOf(value);
+    /** Replaces names of fields by those of attributes, but not in {@code value}, which the user wrote. */
+    private static String inWordsOfFile(String violation, @Nullable String value) {
+        if (value != null && !value.isEmpty() && violation.contains(value)) {
+            int start = violation.indexOf(value);
             int end = start + value.length();
-            return words(breach.substring(0, start)) + value + words(breach.substring(end));
+            return words(violation.substring(0, start)) + value + words(violation.substring(end));
         }
-        return words(breach);
+        return words(violation);
     }
 
-    private static String words(String sentence) {
+    private static String words(String message) {
         StringBuilder words = new StringBuilder();
         int at = 0;
-        while (at < sentence.length()) {
+        while (at < message.length()) {
             int end = at;
-            while (end < sentence.length() && Character.isLetter(sentence.charAt(end))) {
+            while (end < message.length() && Character.isLetter(message.charAt(end))) {
                 end++;
             }
-            String word = sentence.substring(at, end);
+            String word = message.substring(at, end);
             words.append(JobBlocks.WRITTEN.getOrDefault(word, word));
-            if (end < sentence.length()) {
-                words.append(sentence.charAt(end++));
+            if (end < message.length()) {
+                words.append(message.charAt(end++));
             }
             at = end;
         }

@@ -32,7 +32,7 @@ enum CanonicalFields {
             Part part = type.ofField(name);
             Json value = part == null ? content(written) : value(part, written);
             if (part == null ? !value.isEmpty() : isSet(part, value)) {
-                canonical.put(part == null || fields.containsKey(part.member()) ? name : part.member(), value);
+                canonical.put(part == null || fields.containsKey(part.jsonField()) ? name : part.jsonField(), value);
             }
         });
         return canonical;
@@ -51,7 +51,7 @@ enum CanonicalFields {
 
     private Json block(Part part, Json value) {
         return value instanceof Json.Obj block
-                ? new Json.Obj(of(part.innerType(), block.members()), block.place())
+                ? new Json.Obj(of(part.innerType(), block.fields()), block.place())
                 : content(value);
     }
 
@@ -71,7 +71,7 @@ enum CanonicalFields {
     }
 
     private static boolean isBare(Json block) {
-        return block instanceof Json.Obj object && object.members().isEmpty();
+        return block instanceof Json.Obj object && object.fields().isEmpty();
     }
 
     private static String literal(Json scalar) {
@@ -125,7 +125,7 @@ enum CanonicalFields {
 
     private static Json fields(Json.Obj object, FieldForm form) {
         SortedMap<String, Json> fields = new TreeMap<>();
-        object.members().forEach((name, written) -> {
+        object.fields().forEach((name, written) -> {
             Json value = form.of(written);
             if (value != null) {
                 fields.put(name, value);

@@ -16,18 +16,18 @@ final class ConditionReader {
 
     static List<Constraint> constraints(ObjectReader owner) {
         List<Constraint> constraints = new ArrayList<>();
-        for (ObjectReader one : owner.objects("Constraints")) {
-            constraints.add(condition(one));
-            one.refuseRest();
+        for (ObjectReader constraint : owner.objects("Constraints")) {
+            constraints.add(condition(constraint));
+            constraint.refuseRest();
         }
         return constraints;
     }
 
     static List<Affinity> affinities(ObjectReader owner) {
         List<Affinity> affinities = new ArrayList<>();
-        for (ObjectReader one : owner.objects("Affinities")) {
-            affinities.add(new Affinity(condition(one), one.integer("Weight", WEIGHT_DEFAULT, WEIGHT_LEAST)));
-            one.refuseRest();
+        for (ObjectReader affinity : owner.objects("Affinities")) {
+            affinities.add(new Affinity(condition(affinity), affinity.integer("Weight", WEIGHT_DEFAULT, WEIGHT_LEAST)));
+            affinity.refuseRest();
         }
         return affinities;
     }

@@ -6,7 +6,7 @@ import java.util.Base64;
 
 /** What was handed to a parameterized job when this job was dispatched from it. */
 public final class DispatchedPayload {
-    static final String MEMBER = "Payload";
+    static final String FIELD = "Payload";
 
     private DispatchedPayload() {}
 
@@ -16,8 +16,8 @@ public final class DispatchedPayload {
             return new byte[0];
         }
         try {
-            return JsonText.parse(job.opaque().bytes()) instanceof Json.Obj members
-                            && members.member(MEMBER) instanceof Json.Text payload
+            return JsonText.parse(job.opaque().bytes()) instanceof Json.Obj fields
+                            && fields.field(FIELD) instanceof Json.Text payload
                     ? Base64.getDecoder().decode(payload.value())
                     : new byte[0];
         } catch (JsonText.Refused | IllegalArgumentException e) {

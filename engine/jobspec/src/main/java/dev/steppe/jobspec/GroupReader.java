@@ -17,7 +17,7 @@ final class GroupReader {
     private static final int MEMORY_DEFAULT_MB = 300;
     private static final int DISK_DEFAULT_MB = 300;
 
-    // Members that Steppe does not interpret, but whose change requires a destructive update.
+    // Fields that Steppe does not interpret, but whose change requires a destructive update.
     private static final Set<String> DESTRUCTIVE_OF_GROUP = Set.of("Consul");
     private static final Set<String> DESTRUCTIVE_OF_TASK = Set.of(
             "Artifacts",

@@ -47,7 +47,7 @@ public final class GroupSettingsReader {
     private static final long SCRIPT_TIMEOUT_MS = 5_000;
     private static final CheckRestart NO_RESTART = new CheckRestart(0, 1_000, false);
 
-    /** Members of a group that need something which clients do not have, and what that is. */
+    /** Fields of a group that need something which clients do not have, and what that is. */
     private static final Map<String, String> UNSUPPORTED_OF_GROUP = Map.of("Consul", "Consul");
 
     /** The same for tasks. */
@@ -90,7 +90,7 @@ public final class GroupSettingsReader {
     public static void inspect(Job job, Consumer<JobFinding> findings) {
         GroupSettingsReader reader = new GroupSettingsReader("", findings);
         ObjectReader fields = reader.fields(JobBlocks.JOB, job.opaque(), Opaque.NONE);
-        fields.drop(DispatchedPayload.MEMBER);
+        fields.drop(DispatchedPayload.FIELD);
         reader.finish(fields);
     }
 
@@ -378,7 +378,7 @@ public final class GroupSettingsReader {
             return new Request(protocol, "POST", check.text("GRPCService", ""), headers, "", isTrusting, serverName);
         }
         ObjectReader header = check.part("Header");
-        header.object().members().keySet().forEach(name -> headers.put(name, header.texts(name, List.of())));
+        header.object().fields().keySet().forEach(name -> headers.put(name, header.texts(name, List.of())));
         return new Request(
                 check.text("Protocol", "http"),
                 check.text("Method", "GET"),
@@ -425,7 +425,7 @@ public final class GroupSettingsReader {
 
     private static Map<String, Object> values(Json.Obj object) {
         SortedMap<String, Object> values = new TreeMap<>();
-        object.members().forEach((name, value) -> {
+        object.fields().forEach((name, value) -> {
             Object plain = value(value);
             if (plain != null) {
                 values.put(name, plain);

@@ -53,7 +53,7 @@ final class GroupWriter {
         out.writeNumberField("SizeMB", group.diskMb());
         out.writeBooleanField("Sticky", group.needs().stickyDisk());
         out.writeBooleanField("Migrate", group.needs().migrateDisk());
-        JsonText.writeMembers(KeptFields.part(kept, "EphemeralDisk", OF_DISK), out);
+        JsonText.writeFields(KeptFields.part(kept, "EphemeralDisk", OF_DISK), out);
         out.writeEndObject();
         networks(group.needs().network(), kept.remove("Networks"));
         volumes(group.needs().volumes(), kept);
@@ -62,7 +62,7 @@ final class GroupWriter {
             task(task);
         }
         out.writeEndArray();
-        JsonText.writeMembers(kept, out);
+        JsonText.writeFields(kept, out);
         out.writeEndObject();
     }
 
@@ -75,16 +75,16 @@ final class GroupWriter {
             ports("ReservedPorts", network.ports(), true);
             ports("DynamicPorts", network.ports(), false);
             if (!rest.isEmpty() && rest.get(0) instanceof Json.Obj first) {
-                SortedMap<String, Json> members = new TreeMap<>(first.members());
-                members.keySet().removeAll(OF_NETWORK);
-                JsonText.writeMembers(members, out);
+                SortedMap<String, Json> fields = new TreeMap<>(first.fields());
+                fields.keySet().removeAll(OF_NETWORK);
+                JsonText.writeFields(fields, out);
             }
             out.writeEndObject();
         }
         for (int i = 1; i < rest.size(); i++) {
             out.writeStartObject();
             if (rest.get(i) instanceof Json.Obj other) {
-                JsonText.writeMembers(other.members(), out);
+                JsonText.writeFields(other.fields(), out);
             }
             out.writeEndObject();
         }
@@ -120,7 +120,7 @@ final class GroupWriter {
             out.writeStringField("AttachmentMode", volume.attachmentMode());
             out.writeBooleanField("PerAlloc", volume.perAllocation());
             out.writeBooleanField("Sticky", volume.sticky());
-            JsonText.writeMembers(KeptFields.part(rest, volume.name(), OF_VOLUME), out);
+            JsonText.writeFields(KeptFields.part(rest, volume.name(), OF_VOLUME), out);
             out.writeEndObject();
         }
         out.writeEndObject();
@@ -151,9 +151,9 @@ final class GroupWriter {
         out.writeNumberField("MemoryMaxMB", task.needs().memoryMaxMb());
         out.writeNumberField("SecretsMB", task.needs().secretsMb());
         devices(task.needs().devices());
-        JsonText.writeMembers(KeptFields.part(kept, "Resources", OF_RESOURCES), out);
+        JsonText.writeFields(KeptFields.part(kept, "Resources", OF_RESOURCES), out);
         out.writeEndObject();
-        JsonText.writeMembers(kept, out);
+        JsonText.writeFields(kept, out);
         out.writeEndObject();
     }
 

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The blocks of a job file, their attributes, and the members of the JSON document that these stand for. */
+/** The blocks of a job file, their attributes, and the fields of the JSON document that these stand for. */
 public final class JobBlocks {
     private static final String TABLE = "blocks.txt";
 
@@ -27,7 +27,7 @@ public final class JobBlocks {
     static final BlockType GROUP = type("group");
     static final BlockType TASK = type("task");
 
-    /** The member names of all attributes and blocks, and how a job file writes them. */
+    /** The field names of all attributes and blocks, and how a job file writes them. */
     public static final SortedMap<String, String> WRITTEN = Collections.unmodifiableSortedMap(written());
 
     /** Fields over which the blocks of another field are distributed. Look-up only. */
@@ -54,11 +54,11 @@ public final class JobBlocks {
         BLOCK("a block"),
         /** Several blocks, and a list of objects. */
         BLOCKS("a block"),
-        /** Several blocks with a label, which becomes the member {@code Name}. */
+        /** Several blocks with a label, which becomes the field {@code Name}. */
         NAMED("a block"),
-        /** Several blocks with a label, which becomes the member {@code Value}. */
+        /** Several blocks with a label, which becomes the field {@code Value}. */
         VALUED("a block"),
-        /** Several blocks with a label, which becomes the member {@code Label}. */
+        /** Several blocks with a label, which becomes the field {@code Label}. */
         LABELLED("a block"),
         /** Several blocks with a label, and an object by label. */
         KEYED("a block"),
@@ -104,7 +104,7 @@ public final class JobBlocks {
      * @param whenAbsent JSON that is written if it is absent; empty for nothing
      * @param defaultValue JSON that means the same as its absence; empty for zero, {@link #NO_DEFAULT} if nothing does
      */
-    public record Part(String name, Kind kind, String member, String inner, String whenAbsent, String defaultValue) {
+    public record Part(String name, Kind kind, String jsonField, String inner, String whenAbsent, String defaultValue) {
         static final String NO_DEFAULT = "none";
 
         /** The kind of its blocks. */
@@ -119,7 +119,7 @@ public final class JobBlocks {
         @Nullable
         Part ofField(String field) {
             for (Part part : parts.values()) {
-                if (part.member().equalsIgnoreCase(field)) {
+                if (part.jsonField().equalsIgnoreCase(field)) {
                     return part;
                 }
             }
@@ -175,7 +175,7 @@ public final class JobBlocks {
                 continue;
             }
             String[] words = line.strip().split(" ", -1);
-            String member = camelCase(words[0]);
+            String field = camelCase(words[0]);
             String inner = "";
             String whenAbsent = "";
             String defaultValue = "";
@@ -187,12 +187,12 @@ public final class JobBlocks {
                 } else if (word.startsWith("~")) {
                     defaultValue = word.substring(1);
                 } else {
-                    member = colon == 0 ? member : colon < 0 ? word : word.substring(0, colon);
+                    field = colon == 0 ? field : colon < 0 ? word : word.substring(0, colon);
                     inner = colon < 0 ? "" : word.substring(colon + 1);
                 }
             }
             Kind kind = Kind.valueOf(words[1].toUpperCase(Locale.ROOT));
-            parts.put(words[0], new Part(words[0], kind, member, inner, whenAbsent, defaultValue));
+            parts.put(words[0], new Part(words[0], kind, field, inner, whenAbsent, defaultValue));
         }
         return types;
     }
@@ -208,7 +208,7 @@ public final class JobBlocks {
     private static SortedMap<String, String> written() {
         SortedMap<String, String> names = new TreeMap<>();
         for (BlockType type : TYPES.values()) {
-            type.parts().values().forEach(part -> names.putIfAbsent(part.member(), part.name()));
+            type.parts().values().forEach(part -> names.putIfAbsent(part.jsonField(), part.name()));
         }
         return names;
     }

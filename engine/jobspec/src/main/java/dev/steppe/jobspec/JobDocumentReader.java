@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a job in Nomad's JSON format, with or without the outer {@code {"Job": …}}; see
  * {@code engine/docs/reference/job-file.md}, The job file. Fills in the defaults of the job's type. Update, migrate and
- * reschedule blocks of the job apply to its groups, which may override them. Members that Steppe does not interpret are
- * kept with their job, group or task. Members that a server adds to a job (status, indexes, versions) are dropped, so
+ * reschedule blocks of the job apply to its groups, which may override them. Fields that Steppe does not interpret are
+ * kept with their job, group or task. Fields that a server adds to a job (status, indexes, versions) are dropped, so
  * that a job returned by a server can be submitted again. So are the tokens of whoever submits it: they are secrets,
  * and another token makes no other version.
  */
@@ -70,7 +70,7 @@ public final class JobDocumentReader {
             return new JobReading.Refused(List.of(e.problem()));
         }
         if (root instanceof Json.Obj outer) {
-            return read(outer.member("Job") instanceof Json.Obj inner ? inner : outer);
+            return read(outer.field("Job") instanceof Json.Obj inner ? inner : outer);
         }
         return new JobReading.Refused(
                 List.of(DocumentProblem.at("", root.place(), "is " + root.kind() + "; it must be an object")));
@@ -83,7 +83,7 @@ public final class JobDocumentReader {
     public static String plain(byte[] document) {
         try {
             Json.Obj outer = (Json.Obj) JsonText.parse(document);
-            return "{\"Job\":" + (outer.member("Job") instanceof Json.Obj inner ? inner : outer).text() + "}";
+            return "{\"Job\":" + (outer.field("Job") instanceof Json.Obj inner ? inner : outer).text() + "}";
         } catch (JsonText.Refused e) {
             throw new IllegalArgumentException("the document was not accepted", e);
         }
@@ -96,14 +96,14 @@ public final class JobDocumentReader {
             return new JobReading.Refused(List.of(DocumentProblem.at("", document.place(), problem)));
         }
         Problems problems = Problems.strict();
-        ObjectReader members = new ObjectReader(document, "", problems);
-        if (members.flag("Stop", false)) {
-            members.problem("Stop", "is true; stop the job instead, or remove it to run the job");
+        ObjectReader fields = new ObjectReader(document, "", problems);
+        if (fields.flag("Stop", false)) {
+            fields.problem("Stop", "is true; stop the job instead, or remove it to run the job");
         }
-        Job job = job(members);
+        Job job = job(fields);
         if (job != null && problems.isEmpty()) {
             for (JobProblem problem : SubmissionRules.check(job)) {
-                // The sentence begins with the field and ends with the position.
+                // The message begins with the field and ends with the position.
                 Place place = SourceLocations.of(document, problem.field());
                 problems.add(
                         problem.field(),
@@ -254,11 +254,11 @@ public final class JobDocumentReader {
     private static <E> E choice(ObjectReader strategy, String name, E[] values, Function<E, String> textOf) {
         String text = strategy.keyword(name, "");
         List<String> texts = new ArrayList<>();
-        for (E one : values) {
-            if (textOf.apply(one).equals(text)) {
-                return one;
+        for (E constant : values) {
+            if (textOf.apply(constant).equals(text)) {
+                return constant;
             }
-            texts.add(textOf.apply(one));
+            texts.add(textOf.apply(constant));
         }
         String known = String.join(", ", texts.subList(1, texts.size()));
         strategy.problem(name, "is " + JsonText.printable(text) + "; write " + known + ", or nothing");
@@ -269,8 +269,8 @@ public final class JobDocumentReader {
         int count = 0;
         if (value instanceof Json.Obj object) {
             count++;
-            for (Json member : object.members().values()) {
-                count += objectCount(member);
+            for (Json field : object.fields().values()) {
+                count += objectCount(field);
             }
         } else if (value instanceof Json.Arr list) {
             for (Json item : list.items()) {

@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * Writes a job in Nomad's JSON format, with defaults filled in and with the members that {@link JobDocumentReader}
- * kept. Reading the output yields the same job. Durations are in nanoseconds.
+ * Writes a job in Nomad's JSON format, with defaults filled in and with the fields that {@link JobDocumentReader} kept.
+ * Reading the output yields the same job. Durations are in nanoseconds.
  */
 public final class JobDocumentWriter {
 
-    // Members written from the model; a kept member of the same name must not be written a second time.
+    // Fields written from the model; a kept field of the same name must not be written a second time.
     private static final Set<String> OF_JOB = Set.of(
             "ID",
             "Name",
@@ -54,14 +54,14 @@ public final class JobDocumentWriter {
     }
 
     /**
-     * The job as one JSON object in UTF-8. Throws if the kept members were not produced by a reader. Since defaults
-     * make a document longer, a job with very many small tasks may exceed the reader's size limit.
+     * The job as one JSON object in UTF-8. Throws if the kept fields were not produced by a reader. Since defaults make
+     * a document longer, a job with very many small tasks may exceed the reader's size limit.
      */
     public static byte[] write(Job job) throws OperatingFault {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator generator = JsonText.FACTORY.createGenerator(bytes)) {
             generator.writeStartObject();
-            writeMembers(job, generator);
+            writeFields(job, generator);
             generator.writeEndObject();
         } catch (IOException e) {
             throw Invariant.broken("writing to memory failed", e.toString());
@@ -70,10 +70,10 @@ public final class JobDocumentWriter {
     }
 
     /**
-     * Writes the members of {@code job} into the object that {@code generator} has open. The caller adds the server's
-     * own members (status, version, indexes).
+     * Writes the fields of {@code job} into the object that {@code generator} has open. The caller adds the server's
+     * own fields (status, version, indexes).
      */
-    static void writeMembers(Job job, JsonGenerator generator) throws IOException, OperatingFault {
+    static void writeFields(Job job, JsonGenerator generator) throws IOException, OperatingFault {
         new JobDocumentWriter(generator).job(job);
     }
 
@@ -100,7 +100,7 @@ public final class JobDocumentWriter {
             writer.group(group);
         }
         out.writeEndArray();
-        JsonText.writeMembers(kept, out);
+        JsonText.writeFields(kept, out);
     }
 
     private void lineage(Lineage lineage, SortedMap<String, Json> kept) throws IOException {
@@ -114,7 +114,7 @@ public final class JobDocumentWriter {
             out.writeStringField("SpecType", "cron");
             out.writeBooleanField("ProhibitOverlap", periodic.prohibitOverlap());
             out.writeStringField("TimeZone", periodic.timeZone());
-            JsonText.writeMembers(KeptFields.part(kept, "Periodic", OF_PERIODIC), out);
+            JsonText.writeFields(KeptFields.part(kept, "Periodic", OF_PERIODIC), out);
             out.writeEndObject();
         }
         Lineage.Parameterized parameterized = lineage.parameterized();
@@ -123,7 +123,7 @@ public final class JobDocumentWriter {
             out.writeStringField("Payload", parameterized.payload().name().toLowerCase(Locale.ROOT));
             conditions.texts("MetaRequired", parameterized.metaRequired());
             conditions.texts("MetaOptional", parameterized.metaOptional());
-            JsonText.writeMembers(KeptFields.part(kept, "ParameterizedJob", OF_PARAMETERIZED), out);
+            JsonText.writeFields(KeptFields.part(kept, "ParameterizedJob", OF_PARAMETERIZED), out);
             out.writeEndObject();
         }
         out.writeStringField("ParentID", lineage.parentId());

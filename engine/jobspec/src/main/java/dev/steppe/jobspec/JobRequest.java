@@ -39,8 +39,8 @@ public record JobRequest(
     public static final class Malformed extends Exception {
         private static final long serialVersionUID = 1L;
 
-        private Malformed(String sentence) {
-            super(sentence);
+        private Malformed(String message) {
+            super(message);
         }
     }
 
@@ -60,45 +60,45 @@ public record JobRequest(
                 return outer;
             }
         } catch (JsonText.Refused refusal) {
-            throw new Malformed(sentence(refusal.problem()));
+            throw new Malformed(message(refusal.problem()));
         }
         throw new Malformed(NO_JOB);
     }
 
     /** The namespace that replaces that of the job; empty if none does. */
     static String namespaceOf(Json.Obj outer, String ofQuery) {
-        return ofQuery.isEmpty() ? textOf(outer.member("Namespace")) : ofQuery;
+        return ofQuery.isEmpty() ? textOf(outer.field("Namespace")) : ofQuery;
     }
 
     static JobPart jobOf(Json.Obj outer, String namespace) throws Malformed {
-        if (!(outer.member("Job") instanceof Json.Obj job)) {
+        if (!(outer.field("Job") instanceof Json.Obj job)) {
             throw new Malformed(NO_JOB);
         }
-        Map<String, Json> members = new TreeMap<>(job.members());
-        String region = textOf(members.remove(job.written("Region")));
+        Map<String, Json> fields = new TreeMap<>(job.fields());
+        String region = textOf(fields.remove(job.written("Region")));
         if (!namespace.isEmpty()) {
-            members.put(job.written("Namespace"), new Json.Text(namespace, job.place()));
+            fields.put(job.written("Namespace"), new Json.Text(namespace, job.place()));
         }
-        return new JobPart(JobDocumentReader.read(new Json.Obj(members, job.place())), region, originOf(job, region));
+        return new JobPart(JobDocumentReader.read(new Json.Obj(fields, job.place())), region, originOf(job, region));
     }
 
     /** The request of {@code job}, with the fields of {@code outer} beside it. */
     static JobRequest of(Json.Obj outer, JobPart job) throws Malformed {
-        String outerRegion = textOf(outer.member("Region"));
-        boolean isChecked = outer.member("EnforceIndex") instanceof Json.Bool flag && flag.value();
+        String outerRegion = textOf(outer.field("Region"));
+        boolean isChecked = outer.field("EnforceIndex") instanceof Json.Bool flag && flag.value();
         return new JobRequest(
                 job.reading(),
                 outerRegion.isEmpty() ? job.region() : outerRegion,
-                isChecked ? indexOf(outer.member("JobModifyIndex")) : -1,
-                indexesOf(outer.member("CheckIndexes")),
-                JobSourceReader.read(outer.member("Submission")),
+                isChecked ? indexOf(outer.field("JobModifyIndex")) : -1,
+                indexesOf(outer.field("CheckIndexes")),
+                JobSourceReader.read(outer.field("Submission")),
                 job.origin());
     }
 
     private static @Nullable Origin originOf(Json.Obj job, String region) {
         boolean wasRead = Stream.of("CreateIndex", "ModifyIndex", "JobModifyIndex", "SubmitTime")
-                .anyMatch(name -> numberOf(job.member(name)) > 0);
-        long version = numberOf(job.member("Version"));
+                .anyMatch(name -> numberOf(job.field(name)) > 0);
+        long version = numberOf(job.field("Version"));
         return wasRead ? new Origin(region, version < 0 ? Long.MAX_VALUE : version) : null;
     }
 
@@ -118,8 +118,8 @@ public record JobRequest(
     private static SortedMap<String, Long> indexesOf(@Nullable Json value) throws Malformed {
         SortedMap<String, Long> indexes = new TreeMap<>();
         if (value instanceof Json.Obj object) {
-            for (Map.Entry<String, Json> one : object.members().entrySet()) {
-                indexes.put(one.getKey(), indexOf(one.getValue()));
+            for (Map.Entry<String, Json> entry : object.fields().entrySet()) {
+                indexes.put(entry.getKey(), indexOf(entry.getValue()));
             }
         }
         return indexes;
@@ -134,16 +134,16 @@ public record JobRequest(
     }
 
     /**
-     * The sentences about the job without positions: whoever sent the request wrote another file, from which a program
+     * The messages about the job without positions: whoever sent the request wrote another file, from which a program
      * made this body.
      */
     public List<String> problems() {
         return reading instanceof JobReading.Refused refused
-                ? refused.problems().stream().map(JobRequest::sentence).toList()
+                ? refused.problems().stream().map(JobRequest::message).toList()
                 : List.of();
     }
 
-    private static String sentence(DocumentProblem problem) {
+    private static String message(DocumentProblem problem) {
         String position = " (line " + problem.line() + ", column " + problem.column() + ")";
         return problem.sentence().replace(position, "");
     }

@@ -32,7 +32,7 @@ public final class JobRequestReader {
     /** Null if the body is no JSON, or its job is refused. */
     private @Nullable JobRequest accepted(JobBody body, String namespace) throws Malformed {
         Json.Obj envelope = parsed(body.envelope());
-        if (envelope == null || !(envelope.member("Job") instanceof Json.Obj ownFields)) {
+        if (envelope == null || !(envelope.field("Job") instanceof Json.Obj ownFields)) {
             return null;
         }
         String wanted = JobRequest.namespaceOf(envelope, namespace);

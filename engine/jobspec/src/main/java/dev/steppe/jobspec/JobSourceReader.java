@@ -14,13 +14,13 @@ final class JobSourceReader {
             return null;
         }
         TreeMap<String, String> flags = new TreeMap<>();
-        if (object.member("VariableFlags") instanceof Json.Obj given) {
-            given.members().keySet().forEach(name -> flags.put(name, textOf(given, name)));
+        if (object.field("VariableFlags") instanceof Json.Obj given) {
+            given.fields().keySet().forEach(name -> flags.put(name, textOf(given, name)));
         }
         return new JobSource(textOf(object, "Source"), textOf(object, "Format"), flags, textOf(object, "Variables"));
     }
 
     private static String textOf(Json.Obj object, String name) {
-        return object.member(name) instanceof Json.Text text ? text.value() : "";
+        return object.field(name) instanceof Json.Text text ? text.value() : "";
     }
 }

@@ -21,15 +21,15 @@ public sealed interface Json {
         static final Place START = new Place(1, 1);
     }
 
-    /** An object; members are in document order and names are unique. */
-    record Obj(Map<String, Json> members, Place place) implements Json {
+    /** An object; fields are in document order and names are unique. */
+    record Obj(Map<String, Json> fields, Place place) implements Json {
         /**
-         * The spelling of member {@code name} in the document. Letter case matters only if several members differ by
+         * The spelling of field {@code name} in the document. Letter case matters only if several fields differ by
          * nothing else.
          */
         String written(String name) {
-            if (!members.containsKey(name)) {
-                for (String other : members.keySet()) {
+            if (!fields.containsKey(name)) {
+                for (String other : fields.keySet()) {
                     if (other.equalsIgnoreCase(name)) {
                         return other;
                     }
@@ -38,14 +38,14 @@ public sealed interface Json {
             return name;
         }
 
-        /** The member {@code name}, in any letter case; null if absent. */
-        public @Nullable Json member(String name) {
-            return members.get(written(name));
+        /** The field {@code name}, in any letter case; null if absent. */
+        public @Nullable Json field(String name) {
+            return fields.get(written(name));
         }
 
         /** The object as compact text. */
         public String text() {
-            return JsonText.compact(members);
+            return JsonText.compact(fields);
         }
 
         @Override
@@ -55,7 +55,7 @@ public sealed interface Json {
 
         @Override
         public boolean isEmpty() {
-            return members.values().stream().allMatch(Json::isEmpty);
+            return fields.values().stream().allMatch(Json::isEmpty);
         }
     }
 

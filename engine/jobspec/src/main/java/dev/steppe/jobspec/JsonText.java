@@ -54,9 +54,9 @@ public final class JsonText {
 
         private final transient DocumentProblem problem;
 
-        Refused(Place place, String breach) {
-            super(breach);
-            problem = DocumentProblem.at("", place, breach);
+        Refused(Place place, String violation) {
+            super(violation);
+            problem = DocumentProblem.at("", place, violation);
         }
 
         /** What is wrong, and where. */
@@ -111,12 +111,12 @@ public final class JsonText {
         return adviceAt < 0 ? message : message.substring(0, adviceAt);
     }
 
-    /** {@code members} as a compact JSON object, with numbers as written. */
-    static String compact(Map<String, Json> members) {
+    /** {@code fields} as a compact JSON object, with numbers as written. */
+    static String compact(Map<String, Json> fields) {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = FACTORY.createGenerator(text)) {
             generator.writeStartObject();
-            writeMembers(members, generator);
+            writeFields(fields, generator);
             generator.writeEndObject();
         } catch (IOException e) {
             throw Invariant.broken("writing to memory failed", e.toString());
@@ -124,18 +124,18 @@ public final class JsonText {
         return text.toString();
     }
 
-    /** Writes {@code members} into the object that {@code generator} has open. */
-    static void writeMembers(Map<String, Json> members, JsonGenerator generator) throws IOException {
-        for (Map.Entry<String, Json> member : members.entrySet()) {
-            generator.writeFieldName(member.getKey());
-            write(member.getValue(), generator);
+    /** Writes {@code fields} into the object that {@code generator} has open. */
+    static void writeFields(Map<String, Json> fields, JsonGenerator generator) throws IOException {
+        for (Map.Entry<String, Json> field : fields.entrySet()) {
+            generator.writeFieldName(field.getKey());
+            write(field.getValue(), generator);
         }
     }
 
     private static void write(Json value, JsonGenerator generator) throws IOException {
         if (value instanceof Json.Obj object) {
             generator.writeStartObject();
-            writeMembers(object.members(), generator);
+            writeFields(object.fields(), generator);
             generator.writeEndObject();
         } else if (value instanceof Json.Arr list) {
             generator.writeStartArray();
@@ -173,16 +173,16 @@ public final class JsonText {
     }
 
     private Json object(int depth, Place place) throws IOException, Refused {
-        Map<String, Json> members = new LinkedHashMap<>();
+        Map<String, Json> fields = new LinkedHashMap<>();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             Place nameAt = place();
             String name = wellFormed(parser.currentName(), nameAt);
             parser.nextToken();
-            if (members.put(name, value(depth + 1)) != null) {
+            if (fields.put(name, value(depth + 1)) != null) {
                 throw new Refused(nameAt, "has the member \"" + printable(name) + "\" twice; remove one");
             }
         }
-        return new Json.Obj(members, place);
+        return new Json.Obj(fields, place);
     }
 
     private Json list(int depth, Place place) throws IOException, Refused {
@@ -244,7 +244,7 @@ public final class JsonText {
     public static String printable(String text) {
         String shown = text.length() <= 200 ? text : text.substring(0, 200) + "…";
         StringBuilder clean = new StringBuilder(shown.length());
-        shown.chars().forEach(one -> clean.append(Character.isISOControl(one) ? '?' : (char) one));
+        shown.chars().forEach(c -> clean.append(Character.isISOControl(c) ? '?' : (char) c));
         return clean.toString();
     }
 }

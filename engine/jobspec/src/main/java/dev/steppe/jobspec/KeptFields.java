@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The members that {@link UnknownFields} stored with a job, as one object again. */
+/** The fields that {@link UnknownFields} stored with a job, as one object again. */
 final class KeptFields {
     private KeptFields() {}
 
-    /** Merges both sets, without the members in {@code written}, which are written from the model. */
+    /** Merges both sets, without the fields in {@code written}, which are written from the model. */
     static SortedMap<String, Json> together(Opaque opaque, Opaque loose, Set<String> written) throws OperatingFault {
         SortedMap<String, Json> all = parse(opaque);
         overlay(all, parse(loose));
@@ -19,11 +19,11 @@ final class KeptFields {
         return all;
     }
 
-    /** Removes the object {@code name} from {@code kept} and returns it without the members in {@code written}. */
+    /** Removes the object {@code name} from {@code kept} and returns it without the fields in {@code written}. */
     static SortedMap<String, Json> part(SortedMap<String, Json> kept, String name, Set<String> written) {
         TreeMap<String, Json> part = new TreeMap<>();
         if (kept.remove(name) instanceof Json.Obj object) {
-            part.putAll(object.members());
+            part.putAll(object.fields());
             part.keySet().removeAll(written);
         }
         return part;
@@ -32,8 +32,8 @@ final class KeptFields {
     private static void overlay(Map<String, Json> below, Map<String, Json> above) {
         above.forEach((name, value) -> {
             if (value instanceof Json.Obj upper && below.get(name) instanceof Json.Obj lower) {
-                Map<String, Json> both = new TreeMap<>(lower.members());
-                overlay(both, upper.members());
+                Map<String, Json> both = new TreeMap<>(lower.fields());
+                overlay(both, upper.fields());
                 below.put(name, new Json.Obj(both, upper.place()));
             } else {
                 below.put(name, value);
@@ -47,7 +47,7 @@ final class KeptFields {
         }
         try {
             if (JsonText.parseWithoutPlaces(kept.bytes(), JsonText.JOB_MAX_BYTES) instanceof Json.Obj object) {
-                return new TreeMap<>(object.members());
+                return new TreeMap<>(object.fields());
             }
         } catch (JsonText.Refused e) {
             throw new OperatingFault("members that travel with a job cannot be read: " + e.getMessage(), e);

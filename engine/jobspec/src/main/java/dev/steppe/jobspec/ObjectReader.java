@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed access to the members of one JSON object. A value of the wrong type or range is recorded as a problem and
+ * Typed access to the fields of one JSON object. A value of the wrong type or range is recorded as a problem and
  * replaced by the default, so that one pass finds all problems. Null counts as absent. Names match in any letter case.
- * Members that were never requested are available from {@link #rest()}.
+ * Fields that were never requested are available from {@link #rest()}.
  */
 public final class ObjectReader {
     /** A number with more integer digits cannot fit a long. */
@@ -47,13 +47,13 @@ public final class ObjectReader {
 
     /** Whether {@code name} is present and not null. */
     public boolean has(String name) {
-        Json value = object.member(name);
+        Json value = object.field(name);
         return value != null && !(value instanceof Json.Null);
     }
 
     /** Whether {@code name} is present and not null, false, 0 or empty. */
     boolean says(String name) {
-        Json value = object.member(name);
+        Json value = object.field(name);
         return value != null && !value.isEmpty();
     }
 
@@ -112,10 +112,10 @@ public final class ObjectReader {
             return whenAbsent;
         }
         List<String> words = new ArrayList<>();
-        for (E one : type.getEnumConstants()) {
-            String word = one.name().toLowerCase(Locale.ROOT);
+        for (E constant : type.getEnumConstants()) {
+            String word = constant.name().toLowerCase(Locale.ROOT);
             if (word.equals(text.strip().toLowerCase(Locale.ROOT).replace('-', '_'))) {
-                return one;
+                return constant;
             }
             words.add(word);
         }
@@ -216,7 +216,7 @@ public final class ObjectReader {
             return Collections.emptySortedMap();
         }
         TreeMap<String, String> texts = new TreeMap<>();
-        map.members().forEach((key, item) -> {
+        map.fields().forEach((key, item) -> {
             if (item instanceof Json.Text text) {
                 texts.put(key, text.value());
             } else if (problems.isForgiving() && (item instanceof Json.Num || item instanceof Json.Bool)) {
@@ -228,7 +228,7 @@ public final class ObjectReader {
         return texts;
     }
 
-    /** An object; null if absent. Repeated calls return the same instance, which remembers the members already read. */
+    /** An object; null if absent. Repeated calls return the same instance, which remembers the fields already read. */
     public @Nullable ObjectReader object(String name) {
         ObjectReader known = parts.get(name);
         if (known != null && has(name)) {
@@ -238,9 +238,9 @@ public final class ObjectReader {
         if (part == null) {
             return null;
         }
-        ObjectReader members = new ObjectReader(part, path + name + ".", problems);
-        parts.put(name, members);
-        return members;
+        ObjectReader fields = new ObjectReader(part, path + name + ".", problems);
+        parts.put(name, fields);
+        return fields;
     }
 
     /** An object; an empty one if absent. */
@@ -275,7 +275,7 @@ public final class ObjectReader {
         TreeMap<String, ObjectReader> objects = new TreeMap<>();
         Json.Obj map = as(name, Json.Obj.class, "an object of objects");
         if (map != null) {
-            map.members().forEach((key, item) -> {
+            map.fields().forEach((key, item) -> {
                 String at = path + name + "." + JsonText.printable(key);
                 if (item instanceof Json.Obj obj) {
                     objects.put(key, new ObjectReader(obj, at + ".", problems));
@@ -287,22 +287,22 @@ public final class ObjectReader {
         return objects;
     }
 
-    /** Marks members as known and ignored. */
+    /** Marks fields as known and ignored. */
     void drop(String... names) {
         for (String name : names) {
             take(name);
         }
     }
 
-    /** Records a problem with the member {@code name}. */
-    public void problem(String name, String breach) {
-        Json value = object.member(name);
-        problems.add(path + name, value == null ? object.place() : value.place(), breach);
+    /** Records a problem with the field {@code name}. */
+    public void problem(String name, String violation) {
+        Json value = object.field(name);
+        problems.add(path + name, value == null ? object.place() : value.place(), violation);
     }
 
     /**
-     * Records every unread, non-empty member as a problem, unless the reading is lenient. For objects whose unknown
-     * members cannot be kept.
+     * Records every unread, non-empty field as a problem, unless the reading is lenient. For objects whose unknown
+     * fields cannot be kept.
      */
     void refuseRest() {
         SortedMap<String, Json> rest = rest();
@@ -315,10 +315,10 @@ public final class ObjectReader {
         }
     }
 
-    /** All unread members by name. A name that differs from a known one only in letter case is a problem. */
+    /** All unread fields by name. A name that differs from a known one only in letter case is a problem. */
     SortedMap<String, Json> rest() {
         TreeMap<String, Json> rest = new TreeMap<>();
-        object.members().forEach((name, value) -> {
+        object.fields().forEach((name, value) -> {
             if (!(value instanceof Json.Null) && !taken.contains(name)) {
                 taken.stream()
                         .filter(name::equalsIgnoreCase)
@@ -333,7 +333,7 @@ public final class ObjectReader {
     /** The paths of the fields that were never requested, here and in the objects that were. */
     List<String> unread() {
         List<String> unread = new ArrayList<>();
-        object.members().forEach((name, value) -> {
+        object.fields().forEach((name, value) -> {
             if (!taken.contains(name) && !(value instanceof Json.Null)) {
                 unread.add(pathOf(JsonText.printable(name)));
             }
@@ -351,13 +351,13 @@ public final class ObjectReader {
     /** The raw value of {@code name}, marked as read; null if absent. */
     public @Nullable Json take(String name) {
         String written = object.written(name);
-        if (object.members().containsKey(written) && !taken.contains(name)) {
+        if (object.fields().containsKey(written) && !taken.contains(name)) {
             taken.add(name);
             if (!written.equals(name)) {
                 taken.add(written);
             }
         }
-        Json value = object.members().get(written);
+        Json value = object.fields().get(written);
         return value instanceof Json.Null ? null : value;
     }
 
@@ -367,20 +367,20 @@ public final class ObjectReader {
             return whenAbsent;
         }
         BigDecimal value = valueOf(number);
-        String breach = null;
+        String violation = null;
         // Checked before the number is expanded: 1e999999999 would exhaust the memory.
         boolean isHuge = value.precision() - value.scale() > LONG_DIGITS;
         if (!isHuge && value.stripTrailingZeros().scale() > 0) {
-            breach = "a whole number";
+            violation = "a whole number";
         } else if (value.compareTo(BigDecimal.valueOf(least)) < 0) {
-            breach = least + " or more";
+            violation = least + " or more";
         } else if (isHuge || value.compareTo(BigDecimal.valueOf(most)) > 0) {
-            breach = "at most " + most;
+            violation = "at most " + most;
         }
-        if (breach == null) {
+        if (violation == null) {
             return value.longValueExact();
         }
-        problem(name, "is " + JsonText.printable(number.digits()) + "; it must be " + breach);
+        problem(name, "is " + JsonText.printable(number.digits()) + "; it must be " + violation);
         return whenAbsent;
     }
 

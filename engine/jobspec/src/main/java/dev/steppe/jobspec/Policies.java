@@ -35,7 +35,7 @@ record Policies(JobType type, @Nullable Update update, Reschedule reschedule, Mi
         return new Policies(type, update, ofType.reschedule(job, "Reschedule"), ofType.migrate(job));
     }
 
-    /** The update policy of a group: its own members override the job's, which override the defaults of the type. */
+    /** The update policy of a group: its own fields override the job's, which override the defaults of the type. */
     Update updateOf(ObjectReader group) {
         ObjectReader block = group.object("Update");
         boolean hasDeployments = type == JobType.SERVICE || type == JobType.SYSTEM;
@@ -124,7 +124,7 @@ record Policies(JobType type, @Nullable Update update, Reschedule reschedule, Mi
                 block.timeMs("HealthyDeadline", migrate.healthyDeadlineMs()));
     }
 
-    /** The disconnect block, or the three older members that it replaced. */
+    /** The disconnect block, or the three older fields that it replaced. */
     private static Disconnect disconnect(ObjectReader group) {
         ObjectReader block = group.object("Disconnect");
         long lostAfterMs = group.timeMs("MaxClientDisconnect", 0);

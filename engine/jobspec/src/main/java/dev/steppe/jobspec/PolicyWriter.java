@@ -104,9 +104,9 @@ final class PolicyWriter {
         out.writeBooleanField("Unlimited", reschedule.unlimited());
     }
 
-    /** Writes the kept, uninterpreted members of the object and closes it. */
+    /** Writes the kept, uninterpreted fields of the object and closes it. */
     private void end(String name, SortedMap<String, Json> kept, Set<String> written) throws IOException {
-        JsonText.writeMembers(KeptFields.part(kept, name, written), out);
+        JsonText.writeFields(KeptFields.part(kept, name, written), out);
         out.writeEndObject();
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The problems found in one document, in reading order. Owned by the thread that reads.
  *
- * <p>A lenient reading accepts what a server has stored: unknown members are ignored, and times may be finer than a
+ * <p>A lenient reading accepts what a server has stored: unknown fields are ignored, and times may be finer than a
  * millisecond. A strict reading is for documents that a person wrote.
  */
 public final class Problems {
@@ -31,15 +31,15 @@ public final class Problems {
         return new Problems(true);
     }
 
-    /** Whether unknown members are ignored. */
+    /** Whether unknown fields are ignored. */
     boolean isForgiving() {
         return forgiving;
     }
 
-    /** Records the problem {@code field} {@code breach} at {@code place}; only the first 100 are kept. */
-    void add(String field, Place place, String breach) {
+    /** Records the problem {@code field} {@code violation} at {@code place}; only the first 100 are kept. */
+    void add(String field, Place place, String violation) {
         if (found.size() < MAX) {
-            found.add(DocumentProblem.at(field, place, breach));
+            found.add(DocumentProblem.at(field, place, violation));
         }
     }
 

@@ -168,8 +168,8 @@ public final class PublicIds implements IdFormat {
         }
         for (int i = 0; i < TEXT_LENGTH; i++) {
             boolean isDash = i == 8 || i == 13 || i == 18 || i == 23;
-            char one = text.charAt(i);
-            if (isDash ? one != '-' : Character.digit(one, 16) < 0 || one > 'f') {
+            char c = text.charAt(i);
+            if (isDash ? c != '-' : Character.digit(c, 16) < 0 || c > 'f') {
                 return false;
             }
         }

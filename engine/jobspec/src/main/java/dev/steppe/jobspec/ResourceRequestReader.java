@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads the ports, volumes and devices that a group or task asks for. */
+/** Reads the ports, volumes and devices that a group or task requests. */
 final class ResourceRequestReader {
     private ResourceRequestReader() {}
 
     /**
-     * The group's first network block, with the ports that its tasks ask for in the older form. Members that Steppe
-     * does not interpret go to {@code unknownFields}.
+     * The group's first network block, with the ports that its tasks request in the older form. Fields that Steppe does
+     * not interpret go to {@code unknownFields}.
      */
     static NetworkAsk network(ObjectReader group, List<Port> portsOfTasks, UnknownFields unknownFields) {
         List<ObjectReader> blocks = group.objects("Networks");
@@ -86,7 +86,7 @@ final class ResourceRequestReader {
     }
 
     /**
-     * {@code Count} asks for whole devices. A Steppe extension asks for a part of one device that others may share:
+     * {@code Count} requests whole devices. A Steppe extension requests a part of one device that others may share:
      * {@code "Thousandths": 250} is a quarter; 1 to 999.
      */
     static List<DeviceAsk> devices(ObjectReader resources) {

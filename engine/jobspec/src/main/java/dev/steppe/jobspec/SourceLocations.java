@@ -16,7 +16,7 @@ final class SourceLocations {
         for (String step : path.split("[.\\[]", -1)) {
             Json next = INDEX.matcher(step).matches()
                     ? item(at, Integer.parseInt(step, 0, step.length() - 1, 10))
-                    : member(at, step);
+                    : field(at, step);
             if (next == at) {
                 break;
             }
@@ -25,9 +25,9 @@ final class SourceLocations {
         return at.place();
     }
 
-    private static Json member(Json at, String name) {
-        Json member = at instanceof Json.Obj object ? object.member(name) : null;
-        return member == null ? at : member;
+    private static Json field(Json at, String name) {
+        Json field = at instanceof Json.Obj object ? object.field(name) : null;
+        return field == null ? at : field;
     }
 
     private static Json item(Json at, int index) {

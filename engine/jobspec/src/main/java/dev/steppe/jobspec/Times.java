@@ -26,7 +26,7 @@ public final class Times {
      */
     static long momentMs(String text) {
         try {
-            long ms = OffsetDateTime.parse(usual(text.strip().toUpperCase(Locale.ROOT)))
+            long ms = OffsetDateTime.parse(normalized(text.strip().toUpperCase(Locale.ROOT)))
                     .toInstant()
                     .toEpochMilli();
             return Math.max(0, ms);
@@ -42,7 +42,7 @@ public final class Times {
     }
 
     /** Normalizes the time to {@code T} and an offset that has a colon or is {@code Z}. */
-    private static String usual(String text) {
+    private static String normalized(String text) {
         int dateEnd = 0;
         while (dateEnd < text.length() && "T ".indexOf(text.charAt(dateEnd)) < 0) {
             dateEnd++;

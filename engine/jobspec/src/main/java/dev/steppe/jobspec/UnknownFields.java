@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Members that Steppe does not interpret, in two sets: a change in the first requires a destructive update, a change in
+ * Fields that Steppe does not interpret, in two sets: a change in the first requires a destructive update, a change in
  * the second is updated in place.
  */
 final class UnknownFields {
@@ -20,8 +20,8 @@ final class UnknownFields {
     private final SortedMap<String, Json> loose = new TreeMap<>();
 
     /**
-     * Splits {@code rest}, the unread members of a group or task: names in {@code destructive} go to the first set,
-     * others to the second. Restart policies and services are split member by member.
+     * Splits {@code rest}, the unread fields of a group or task: names in {@code destructive} go to the first set,
+     * others to the second. Restart policies and services are split field by field.
      */
     UnknownFields(BlockType type, SortedMap<String, Json> rest, Set<String> destructive) {
         this.type = type;
@@ -42,12 +42,12 @@ final class UnknownFields {
     }
 
     private void divide(String name, Json.Obj object, String destructive) {
-        Json part = object.members().get(destructive);
+        Json part = object.fields().get(destructive);
         if (part == null || part.isEmpty()) {
             loose.put(name, object);
             return;
         }
-        SortedMap<String, Json> others = new TreeMap<>(object.members());
+        SortedMap<String, Json> others = new TreeMap<>(object.fields());
         others.remove(destructive);
         inPlace(name, others);
         opaque.put(name, new Json.Obj(Map.of(destructive, part), object.place()));
@@ -58,7 +58,7 @@ final class UnknownFields {
         List<Json> meshed = new ArrayList<>();
         for (Json item : services.items()) {
             if (item instanceof Json.Obj service) {
-                Map<String, Json> part = new TreeMap<>(service.members());
+                Map<String, Json> part = new TreeMap<>(service.fields());
                 part.keySet().retainAll(Set.of("Name", "Connect"));
                 if (part.containsKey("Connect") && !part.get("Connect").isEmpty()) {
                     meshed.add(new Json.Obj(part, service.place()));
@@ -70,12 +70,12 @@ final class UnknownFields {
         }
     }
 
-    /** Keeps the unread members of an object whose change requires a destructive update. */
+    /** Keeps the unread fields of an object whose change requires a destructive update. */
     void destructive(String name, Json rest) {
         opaque.putAll(CanonicalFields.STORED.of(type, Map.of(name, rest)));
     }
 
-    /** Keeps the unread members of an object whose change is updated in place. */
+    /** Keeps the unread fields of an object whose change is updated in place. */
     void inPlace(String name, SortedMap<String, Json> rest) {
         loose.putAll(CanonicalFields.STORED.of(type, Map.of(name, new Json.Obj(rest, Json.Place.START))));
     }
@@ -88,10 +88,10 @@ final class UnknownFields {
         return of(loose);
     }
 
-    /** Encodes {@code members} to be stored with a job. */
-    static Opaque of(Map<String, Json> members) {
-        return members.isEmpty()
+    /** Encodes {@code fields} to be stored with a job. */
+    static Opaque of(Map<String, Json> fields) {
+        return fields.isEmpty()
                 ? Opaque.NONE
-                : Opaque.of(JsonText.compact(members).getBytes(StandardCharsets.UTF_8));
+                : Opaque.of(JsonText.compact(fields).getBytes(StandardCharsets.UTF_8));
     }
 }

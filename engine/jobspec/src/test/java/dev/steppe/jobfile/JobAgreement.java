@@ -7,15 +7,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a job document with the one that Nomad's command makes of the same file. That one names every member, so an
- * absent member agrees with null, false, 0 and what is empty.
+ * Compares a job document with the one that Nomad's command makes of the same file. That one names every field, so an
+ * absent field agrees with null, false, 0 and what is empty.
  */
 final class JobAgreement {
     private final List<String> differences = new ArrayList<>();
 
     private JobAgreement() {}
 
-    /** The members that differ. */
+    /** The fields that differ. */
     static List<String> differences(JsonNode ours, JsonNode theirs) {
         JobAgreement agreement = new JobAgreement();
         agreement.compare("", ours, theirs);

@@ -82,7 +82,7 @@ final class JobFileSizeFuzzTest {
         String message = assertInstanceOf(JobFileReading.Refused.class, reading)
                 .problems()
                 .get(0)
-                .sentence();
+                .message();
         assertTrue(message.startsWith("The job has more than 1048576 bytes"), message);
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Job files in HCL and the documents that they stand for. The documents in {@code jobs.txt} are those of {@code nomad
- * job run -output} 1.11.3, without members that are null.
+ * job run -output} 1.11.3, without fields that are null.
  */
 final class JobFileTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -34,14 +34,14 @@ final class JobFileTest {
     }
 
     /** The difference between our document and the expected one, or our problems. */
-    private static List<String> differences(Case one, JsonNode expected) throws IOException {
-        HclJob job = new HclJob(one.title(), Functions.withoutFiles());
-        var document = job.translated(one.input().getBytes(StandardCharsets.UTF_8), JobVariables.NONE);
+    private static List<String> differences(Case example, JsonNode expected) throws IOException {
+        HclJob job = new HclJob(example.title(), Functions.withoutFiles());
+        var document = job.translated(example.input().getBytes(StandardCharsets.UTF_8), JobVariables.NONE);
         List<String> differences =
                 new ArrayList<>(job.problems().stream().map(HclProblem::text).toList());
         if (document != null) {
             for (String difference : JobAgreement.differences(MAPPER.readTree(document.text()), expected)) {
-                differences.add(one.title() + ": " + difference);
+                differences.add(example.title() + ": " + difference);
             }
         }
         return differences;
@@ -51,8 +51,8 @@ final class JobFileTest {
     void makesTheDocumentsOfNomad() throws Exception {
         List<Case> cases = GoldenCases.read(JobFileTest.class, "jobs.txt").cases();
         List<String> differences = new ArrayList<>();
-        for (Case one : cases) {
-            differences.addAll(differences(one, MAPPER.readTree(one.expected())));
+        for (Case example : cases) {
+            differences.addAll(differences(example, MAPPER.readTree(example.expected())));
         }
         assertEquals(List.of(), differences);
         assertTrue(cases.size() >= 50, "cases " + cases.size());
@@ -63,16 +63,17 @@ final class JobFileTest {
     @EnabledIfSystemProperty(named = "nomad.cli", matches = ".+")
     void agreesWithTheInstalledNomad(@TempDir Path directory) throws Exception {
         List<String> differences = new ArrayList<>();
-        for (Case one : GoldenCases.read(JobFileTest.class, "jobs.txt").cases()) {
-            Path file = Files.writeString(directory.resolve("job.nomad.hcl"), one.input());
+        for (Case example : GoldenCases.read(JobFileTest.class, "jobs.txt").cases()) {
+            Path file = Files.writeString(directory.resolve("job.nomad.hcl"), example.input());
             Path output = directory.resolve("output.json");
             Process nomad = new ProcessBuilder(
                             System.getProperty("nomad.cli"), "job", "run", "-output", file.toString())
                     .redirectOutput(output.toFile())
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            assertTrue(nomad.waitFor(1, TimeUnit.MINUTES), one.title());
-            differences.addAll(differences(one, MAPPER.readTree(output.toFile()).get("Job")));
+            assertTrue(nomad.waitFor(1, TimeUnit.MINUTES), example.title());
+            differences.addAll(
+                    differences(example, MAPPER.readTree(output.toFile()).get("Job")));
         }
         assertEquals(List.of(), differences);
     }
@@ -117,8 +118,9 @@ final class JobFileTest {
     @Test
     void keepsWhatNomadDrops() throws Exception {
         List<String> differences = new ArrayList<>();
-        for (Case one : GoldenCases.read(JobFileTest.class, "extensions.txt").cases()) {
-            differences.addAll(differences(one, MAPPER.readTree(one.expected())));
+        for (Case example :
+                GoldenCases.read(JobFileTest.class, "extensions.txt").cases()) {
+            differences.addAll(differences(example, MAPPER.readTree(example.expected())));
         }
         assertEquals(List.of(), differences);
     }
@@ -126,13 +128,13 @@ final class JobFileTest {
     @Test
     void explainsEachMistake() throws Exception {
         List<String> differences = new ArrayList<>();
-        for (Case one : GoldenCases.read(JobFileTest.class, "mistakes.txt").cases()) {
-            JobFileReading reading = read(one.input());
-            String sentences = reading instanceof JobFileReading.Refused refused
+        for (Case example : GoldenCases.read(JobFileTest.class, "mistakes.txt").cases()) {
+            JobFileReading reading = read(example.input());
+            String messages = reading instanceof JobFileReading.Refused refused
                     ? String.join(" | ", refused.sentences())
                     : "accepted";
-            if (!sentences.equals(one.expected())) {
-                differences.add("### " + one.title() + "\n" + one.input() + "=> " + sentences);
+            if (!messages.equals(example.expected())) {
+                differences.add("### " + example.title() + "\n" + example.input() + "=> " + messages);
             }
         }
         assertEquals(List.of(), differences);

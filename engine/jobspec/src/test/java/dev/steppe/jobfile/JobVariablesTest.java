@@ -41,7 +41,7 @@ final class JobVariablesTest {
         return new JobVariables(new TreeMap<>(environment), files, typed);
     }
 
-    /** The member {@code Region} of the job, or the problems. */
+    /** The field {@code Region} of the job, or the problems. */
     private static String region(String file, JobVariables variables) throws Exception {
         HclJob job = new HclJob("job.hcl", Functions.withoutFiles());
         var document = job.translated(file.getBytes(StandardCharsets.UTF_8), variables);

@@ -110,9 +110,9 @@ final class SavedJobFilesTest {
                   }
                 }
                 """;
-        String sentences = assertInstanceOf(JobFileReading.Refused.class, read(file.getBytes(StandardCharsets.UTF_8)))
+        String messages = assertInstanceOf(JobFileReading.Refused.class, read(file.getBytes(StandardCharsets.UTF_8)))
                 .sentences()
                 .toString();
-        assertTrue(sentences.contains(" bytes as a JSON document; it may have at most 1048576"), sentences);
+        assertTrue(messages.contains(" bytes as a JSON document; it may have at most 1048576"), messages);
     }
 }

@@ -47,7 +47,7 @@ final class JobDocumentReaderTest {
         assertEquals(1, multiregion.maxParallel());
         assertEquals(OnFailure.DEFAULT, multiregion.onFailure());
         assertTrue(multiregion.regions().stream()
-                .noneMatch(one -> one.datacenters().isEmpty() || one.meta().isEmpty()));
+                .noneMatch(spec -> spec.datacenters().isEmpty() || spec.meta().isEmpty()));
         assertEquals(
                 List.of("web", "lb"), job.groups().stream().map(TaskGroup::name).toList());
         assertEquals(List.of(0, 1), job.groups().stream().map(TaskGroup::count).toList());
@@ -172,10 +172,10 @@ final class JobDocumentReaderTest {
             surrogate.json        | The document has half of a surrogate pair in a text; write well-formed Unicode (line 11, column 21)
             trailing.json         | The document goes on after its end; remove what follows the last brace (line 12, column 1)
             """)
-    void refusesWithOneSentence(String file, String sentence) throws IOException {
+    void refusesWithOneMessage(String file, String message) throws IOException {
         JobReading.Refused refused =
                 assertInstanceOf(JobReading.Refused.class, JobDocumentReader.read(file("/jobs/" + file)));
-        assertEquals(List.of(sentence), refused.sentences());
+        assertEquals(List.of(message), refused.sentences());
     }
 
     @ParameterizedTest
@@ -240,7 +240,7 @@ final class JobDocumentReaderTest {
     }
 
     @Test
-    void separatesDestructiveFromInPlaceMembers() {
+    void separatesDestructiveFromInPlaceFields() {
         TaskGroup group = accepted("""
                 {"ID": "j", "TaskGroups": [{"Name": "g", "ShutdownDelay": 5, "Consul": {"Namespace": "x"},
                   "RestartPolicy": {"Attempts": 3, "RenderTemplates": true},
@@ -287,9 +287,10 @@ final class JobDocumentReaderTest {
         accepted(String.format(deep, "[".repeat(27), "]".repeat(27)));
         assertEquals(
                 "is nested deeper than 32 levels; flatten it",
-                breach(String.format(deep, "[".repeat(28), "]".repeat(28))));
-        assertEquals("is nested deeper than 32 levels; flatten it", breach("[".repeat(JobRules.TEXTS_MAX_BYTES - 1)));
-        assertEquals("has 1048577 bytes; it may have at most 1048576", breach(" ".repeat(1_048_577)));
+                violation(String.format(deep, "[".repeat(28), "]".repeat(28))));
+        assertEquals(
+                "is nested deeper than 32 levels; flatten it", violation("[".repeat(JobRules.TEXTS_MAX_BYTES - 1)));
+        assertEquals("has 1048577 bytes; it may have at most 1048576", violation(" ".repeat(1_048_577)));
     }
 
     @Test
@@ -312,7 +313,8 @@ final class JobDocumentReaderTest {
         JobReading reading = JobDocumentReader.read(document);
         if (reading instanceof JobReading.Refused refused) {
             assertTrue(refused.problems().size() >= 1);
-            refused.problems().forEach(one -> assertTrue(one.line() >= 1 && one.column() >= 1, one.sentence()));
+            refused.problems()
+                    .forEach(problem -> assertTrue(problem.line() >= 1 && problem.column() >= 1, problem.sentence()));
         } else if (reading instanceof JobReading.Accepted accepted) {
             assertEquals(List.of(), JobRules.check(accepted.job()));
         }
@@ -343,12 +345,12 @@ final class JobDocumentReaderTest {
         assertEquals(new TreeMap<>(Map.of("a", "1", "b", "2")), job.meta());
     }
 
-    private static String breach(String document) {
+    private static String violation(String document) {
         JobReading.Refused refused =
                 assertInstanceOf(JobReading.Refused.class, JobDocumentReader.read(bytes(document)));
         assertEquals(1, refused.problems().size());
-        String sentence = refused.sentences().get(0);
-        return sentence.substring("The document ".length(), sentence.indexOf(" (line"));
+        String message = refused.sentences().get(0);
+        return message.substring("The document ".length(), message.indexOf(" (line"));
     }
 
     private static Job accepted(String document) {

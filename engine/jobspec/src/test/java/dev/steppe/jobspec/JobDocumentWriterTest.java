@@ -45,7 +45,7 @@ final class JobDocumentWriterTest {
     }
 
     @Test
-    void writesKeptMembersWhereTheyStood() throws OperatingFault {
+    void writesKeptFieldsWhereTheyStood() throws OperatingFault {
         String written = new String(JobDocumentWriter.write(read(bytes("""
                 {"ID": "j", "Region": "tokyo", "Update": {"Fresh": 1}, "TaskGroups": [{"Name": "g",
                   "RestartPolicy": {"Attempts": 1.0, "RenderTemplates": true},
@@ -71,7 +71,7 @@ final class JobDocumentWriterTest {
     }
 
     @Test
-    void rejectsInvalidKeptMembers() {
+    void rejectsInvalidKeptFields() {
         for (String opaque : List.of("[]", "{", "\u0001")) {
             assertThrows(OperatingFault.class, () -> JobDocumentWriter.write(withOpaque(opaque)), opaque);
         }

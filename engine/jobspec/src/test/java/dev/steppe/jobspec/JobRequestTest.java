@@ -33,7 +33,7 @@ final class JobRequestTest {
     }
 
     @Test
-    void makesTheSameJobOfMembersThatSayNothing() throws Malformed {
+    void makesTheSameJobOfFieldsThatSayNothing() throws Malformed {
         JobRequest request = read(LONG, "");
         assertEquals(job(read(SHORT, "")), job(request));
         assertEquals("tokyo", request.region());

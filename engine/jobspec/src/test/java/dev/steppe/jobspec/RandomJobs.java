@@ -34,7 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
-/** Generates valid jobs with any combination of members. */
+/** Generates valid jobs with any combination of fields. */
 final class RandomJobs {
     private static final List<String> TEXTS =
             List.of("", "web", "\u2028", "\ud83d\ude00", "${attr.é}", "\\", "\"", "a b");
@@ -46,7 +46,7 @@ final class RandomJobs {
     }
 
     Job job() {
-        JobType type = one(JobType.values());
+        JobType type = pick(JobType.values());
         boolean spansRegions = type == JobType.SERVICE && random.nextBoolean();
         return new Job(
                 new JobKey(random.nextBoolean() ? "default" : "team", "job/" + random.nextInt(9)),
@@ -82,10 +82,10 @@ final class RandomJobs {
                 new GroupPolicies(
                         reschedule(type),
                         type == JobType.SERVICE
-                                ? new Migrate(random.nextInt(3), one(HealthSource.values()), 1, 2 + random.nextInt(9))
+                                ? new Migrate(random.nextInt(3), pick(HealthSource.values()), 1, 2 + random.nextInt(9))
                                 : Migrate.DEFAULT,
                         new Disconnect(
-                                random.nextInt(2) * 60_000L, 0, random.nextBoolean(), one(Disconnect.Keep.values())),
+                                random.nextInt(2) * 60_000L, 0, random.nextBoolean(), pick(Disconnect.Keep.values())),
                         type.runsToCompletion() ? random.nextInt(9) : 0,
                         random.nextBoolean() ? null : new Scaling(count, count + 5, random.nextBoolean())),
                 needs());
@@ -101,7 +101,7 @@ final class RandomJobs {
                 random.nextBoolean(),
                 canary,
                 canary > 0 && random.nextBoolean(),
-                one(HealthSource.values()),
+                pick(HealthSource.values()),
                 random.nextInt(9));
     }
 
@@ -114,7 +114,7 @@ final class RandomJobs {
                 isUnlimited ? 0 : random.nextInt(4),
                 15_000 + random.nextInt(9),
                 5_000 + random.nextInt(9),
-                one(Reschedule.Growth.values()),
+                pick(Reschedule.Growth.values()),
                 random.nextBoolean() ? 0 : 3_600_000,
                 isUnlimited);
     }
@@ -129,7 +129,7 @@ final class RandomJobs {
                         0,
                         i -> new VolumeAsk(
                                 "volume" + i,
-                                one(VolumeAsk.Kind.values()),
+                                pick(VolumeAsk.Kind.values()),
                                 "source",
                                 random.nextBoolean(),
                                 random.nextBoolean() ? "" : "single-node-writer",
@@ -147,7 +147,7 @@ final class RandomJobs {
     private Task task(int number, JobType type) {
         int coreCount = random.nextInt(3);
         int memoryMb = 10 + random.nextInt(100);
-        TaskLife.Phase phase = one(TaskLife.Phase.values());
+        TaskLife.Phase phase = pick(TaskLife.Phase.values());
         boolean canBeSidecar = phase == TaskLife.Phase.PRESTART || phase == TaskLife.Phase.POSTSTART;
         return new Task(
                 "task" + number,
@@ -182,7 +182,7 @@ final class RandomJobs {
         Lineage.Periodic periodic =
                 new Lineage.Periodic(random.nextBoolean(), some(1, i -> i + " 3 * * *"), random.nextBoolean(), "UTC");
         Lineage.Parameterized parameterized = new Lineage.Parameterized(
-                one(Lineage.PayloadRule.values()), some(0, i -> "r" + i), some(0, i -> "o" + i));
+                pick(Lineage.PayloadRule.values()), some(0, i -> "r" + i), some(0, i -> "o" + i));
         return switch (random.nextInt(4)) {
             case 0 -> type == JobType.SYSTEM ? Lineage.NONE : new Lineage(periodic, null, "", false);
             case 1 -> new Lineage(null, parameterized, "", false);
@@ -194,7 +194,7 @@ final class RandomJobs {
     private Multiregion multiregion() {
         return new Multiregion(
                 random.nextInt(3),
-                one(OnFailure.values()),
+                pick(OnFailure.values()),
                 some(
                         1,
                         i -> new Multiregion.RegionSpec(
@@ -232,7 +232,7 @@ final class RandomJobs {
 
     private List<Constraint> constraints(String target) {
         return some(0, i -> {
-            Operator operator = one(Operator.values());
+            Operator operator = pick(Operator.values());
             operator = operator == Operator.OTHER ? Operator.EQUAL : operator; // no job is accepted with it
             String right = switch (operator) {
                 case REGEXP -> "^(a|b)+$";
@@ -256,22 +256,22 @@ final class RandomJobs {
         return TEXTS.get(random.nextInt(TEXTS.size()));
     }
 
-    /** Uninterpreted members with these names, in the order in which a reader keeps them. */
+    /** Uninterpreted fields with these names, in the order in which a reader keeps them. */
     private Opaque kept(String... names) {
-        StringBuilder members = new StringBuilder();
+        StringBuilder fields = new StringBuilder();
         for (String name : names) {
             if (random.nextBoolean()) {
-                members.append(members.isEmpty() ? "" : ",")
+                fields.append(fields.isEmpty() ? "" : ",")
                         .append('"')
                         .append(name)
                         .append("\":");
-                members.append(random.nextBoolean() ? "{\"x\":1.50}" : "{\"a\":[null,-0,1e99],\"b\":\"\u2028é\"}");
+                fields.append(random.nextBoolean() ? "{\"x\":1.50}" : "{\"a\":[null,-0,1e99],\"b\":\"\u2028é\"}");
             }
         }
-        return members.isEmpty() ? Opaque.NONE : Opaque.of("{" + members + "}");
+        return fields.isEmpty() ? Opaque.NONE : Opaque.of("{" + fields + "}");
     }
 
-    private <T> T one(T[] all) {
+    private <T> T pick(T[] all) {
         return all[random.nextInt(all.length)];
     }
 

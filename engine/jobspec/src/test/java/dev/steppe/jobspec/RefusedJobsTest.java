@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Jobs with one invalid member, and the sentence that rejects each. */
+/** Jobs with one invalid field, and the message that rejects each. */
 final class RefusedJobsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -49,22 +49,22 @@ final class RefusedJobsTest {
             needs | "Devices": [{"Name": "nvidia//x"}] | TaskGroups[0].Tasks[0].Resources.Devices[0].Name is no device; write type, vendor/type or vendor/type/name
             needs | "Devices": [{"Name": "gpu", "Count": 0}] | TaskGroups[0].Tasks[0].Resources.Devices[0].Count is 0; it must be 1 to 1024
             """)
-    void answersWithOneSentence(String where, String member, String sentence) {
+    void answersWithOneMessage(String where, String field, String message) {
         String document = String.format(
                 """
                 {"ID": "j", %s "TaskGroups": [{"Name": "g", %s
                 "Tasks": [{"Name": "t", %s "Resources": {%s "DiskMB": 0}}]}]}
                 """,
-                where.equals("job") ? member + "," : "",
-                where.equals("group") ? member + "," : "",
-                where.equals("task") ? member + "," : "",
-                where.equals("needs") ? member + "," : "");
+                where.equals("job") ? field + "," : "",
+                where.equals("group") ? field + "," : "",
+                where.equals("task") ? field + "," : "",
+                where.equals("needs") ? field + "," : "");
         JobReading.Refused refused = assertInstanceOf(
                 JobReading.Refused.class, JobDocumentReader.read(document.getBytes(StandardCharsets.UTF_8)), document);
         assertEquals(
-                List.of(sentence),
+                List.of(message),
                 refused.sentences().stream()
-                        .map(one -> one.replaceFirst(" \\(line \\d+, column \\d+\\)$", ""))
+                        .map(sentence -> sentence.replaceFirst(" \\(line \\d+, column \\d+\\)$", ""))
                         .toList());
     }
 }

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A condition on a node ({@code engine/docs/jobs/constraints.md#operators}). Each side is either one target or a literal; a
- * target inside a longer text is not interpolated. Any other {@code ${…}} resolves on no node. The targets are:
+ * A condition on a node ({@code engine/docs/jobs/constraints.md#operators}). Each side is either one target or a
+ * literal; a target inside a longer text is not interpolated. Any other {@code ${…}} resolves on no node. The targets
+ * are:
  *
  * <ul>
  *   <li>{@code ${attr.KEY}} and {@code ${meta.KEY}}: an entry of the node's attributes or meta, such as
@@ -31,7 +32,7 @@ public record Constraint(String left, String operand, String right) {
         Required.value("Constraint.right", right);
     }
 
-    /** Uses the usual spelling of {@code operator}. */
+    /** Uses the default spelling of {@code operator}. */
     public Constraint(String left, Operator operator, String right) {
         this(left, operator.text(), right);
     }
@@ -72,7 +73,7 @@ public record Constraint(String left, String operand, String right) {
         OTHER("?");
 
         private static final Map<String, Operator> BY_TEXT =
-                Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Operator::text, one -> one));
+                Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Operator::text, operator -> operator));
 
         private final String text;
 
@@ -93,7 +94,7 @@ public record Constraint(String left, String operand, String right) {
         /** All operators that a job may use, as written in a job file. */
         public static List<String> words() {
             return Arrays.stream(values())
-                    .filter(one -> one != OTHER)
+                    .filter(operator -> operator != OTHER)
                     .map(Operator::text)
                     .toList();
         }

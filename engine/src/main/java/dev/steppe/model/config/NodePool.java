@@ -4,8 +4,8 @@ import dev.steppe.base.Required;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named set of nodes ({@code engine/docs/operate/nodes.md#node-pools}). The pools {@code default} and {@code all} always
- * exist.
+ * A named set of nodes ({@code engine/docs/operate/nodes.md#node-pools}). The pools {@code default} and {@code all}
+ * always exist.
  *
  * @param algorithm overrides the region's; null = the region's
  * @param memoryOversubscription overrides the region's; null = the region's
@@ -15,7 +15,7 @@ public record NodePool(
         String description,
         SchedulerConfig.@Nullable Algorithm algorithm,
         @Nullable Boolean memoryOversubscription) {
-    /** Rejects null in members that are not nullable. */
+    /** Rejects null in components that are not nullable. */
     public NodePool(
             String name,
             String description,

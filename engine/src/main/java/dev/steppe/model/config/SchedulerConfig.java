@@ -8,7 +8,7 @@ import dev.steppe.model.job.JobType;
  *
  * @param algorithm how nodes with enough free capacity are ranked
  * @param preemption job types that may preempt allocations of lower priority
- * @param memoryOversubscription whether tasks may use more memory than they ask for
+ * @param memoryOversubscription whether tasks may use more memory than they request
  * @param rejectsJobs whether job registrations are rejected
  * @param pausesPlanning whether planners are given no evaluations
  */

@@ -51,13 +51,13 @@ final class ConditionRules {
 
     /** @param at the job or group that has the preferences */
     void preferences(FieldPath at, Preferences preferences) {
-        affinities(at.member("Affinities"), preferences.affinities());
+        affinities(at.field("Affinities"), preferences.affinities());
         if (isOnEveryNode && !preferences.spreads().isEmpty()) {
-            problems.add(at.member("Spreads"), "is not for jobs that run on every node; remove it");
+            problems.add(at.field("Spreads"), "is not for jobs that run on every node; remove it");
         }
-        problems.length(at.member("Spreads"), preferences.spreads().size(), JobRules.CONSTRAINTS_MAX);
+        problems.length(at.field("Spreads"), preferences.spreads().size(), JobRules.CONSTRAINTS_MAX);
         for (int i = 0; i < preferences.spreads().size(); i++) {
-            spread(at.member("Spreads").item(i), preferences.spreads().get(i));
+            spread(at.field("Spreads").item(i), preferences.spreads().get(i));
         }
     }
 
@@ -82,72 +82,71 @@ final class ConditionRules {
             Operator operator = affinity.condition().operator();
             if (operator == Operator.DISTINCT_HOSTS || operator == Operator.DISTINCT_PROPERTY) {
                 problems.add(
-                        at.member("Operand"), "is " + operator.text() + ", which is for constraints only; remove it");
+                        at.field("Operand"), "is " + operator.text() + ", which is for constraints only; remove it");
             }
-            problems.range(at.member("Weight"), affinity.weight(), -WEIGHT_MAX, WEIGHT_MAX);
+            problems.range(at.field("Weight"), affinity.weight(), -WEIGHT_MAX, WEIGHT_MAX);
             if (affinity.weight() == 0) {
-                problems.add(at.member("Weight"), "is 0; it must be -100 to 100 and not 0");
+                problems.add(at.field("Weight"), "is 0; it must be -100 to 100 and not 0");
             }
         }
     }
 
     private void spread(FieldPath at, Spread spread) {
-        problems.text(at.member("Attribute"), spread.attribute());
+        problems.text(at.field("Attribute"), spread.attribute());
         if (spread.attribute().isEmpty()) {
-            problems.add(at.member("Attribute"), "is empty; name what to spread over, such as ${node.datacenter}");
+            problems.add(at.field("Attribute"), "is empty; name what to spread over, such as ${node.datacenter}");
         } else {
-            target(at.member("Attribute"), spread.attribute());
+            target(at.field("Attribute"), spread.attribute());
         }
-        problems.range(at.member("Weight"), spread.weight(), 1, WEIGHT_MAX);
-        problems.length(at.member("SpreadTarget"), spread.shares().size(), JobRules.CONSTRAINTS_MAX);
+        problems.range(at.field("Weight"), spread.weight(), 1, WEIGHT_MAX);
+        problems.length(at.field("SpreadTarget"), spread.shares().size(), JobRules.CONSTRAINTS_MAX);
         Set<String> values = new HashSet<>();
         long percent = 0;
         for (int i = 0; i < spread.shares().size(); i++) {
             Spread.Share share = spread.shares().get(i);
-            FieldPath target = at.member("SpreadTarget").item(i);
-            problems.text(target.member("Value"), share.value());
-            problems.range(target.member("Percent"), share.percent(), 0, PERCENT_MAX);
+            FieldPath target = at.field("SpreadTarget").item(i);
+            problems.text(target.field("Value"), share.value());
+            problems.range(target.field("Percent"), share.percent(), 0, PERCENT_MAX);
             if (!values.add(share.value())) {
-                problems.add(target.member("Value"), "is a duplicate; values must differ");
+                problems.add(target.field("Value"), "is a duplicate; values must differ");
             }
             percent += share.percent();
         }
         if (percent > PERCENT_MAX) {
-            problems.add(
-                    at.member("SpreadTarget"), "asks for " + percent + " per cent together; it may be at most 100");
+            problems.add(at.field("SpreadTarget"), "asks for " + percent + " per cent together; it may be at most 100");
         }
     }
 
     /** A target that must have a value on some node. */
     void target(FieldPath field, String target) {
-        String breach = conditions.ofTarget(target);
-        if (!breach.isEmpty()) {
-            problems.add(field, breach);
+        String violation = conditions.ofTarget(target);
+        if (!violation.isEmpty()) {
+            problems.add(field, violation);
         }
     }
 
     private void condition(FieldPath at, Constraint constraint, Subject subject) {
-        ImpossibleConditions.Breach breach = conditions.ofCondition(constraint, subject);
-        if (breach != null) {
-            problems.add(at.member(breach.member()), breach.sentence());
+        ImpossibleConditions.Breach violation = conditions.ofCondition(constraint, subject);
+        if (violation != null) {
+            problems.add(at.field(violation.member()), violation.sentence());
         }
         if (constraint.left().isEmpty() && constraint.operator() != Operator.DISTINCT_HOSTS) {
-            problems.add(at.member("LTarget"), "is empty; name what is compared, such as ${attr.kernel.name}");
+            problems.add(at.field("LTarget"), "is empty; name what is compared, such as ${attr.kernel.name}");
         }
-        if (constraint.operator() == Operator.OTHER && breach == null) {
-            problems.add(at.member("Operand"), "is " + constraint.operand() + "; write " + operators());
+        if (constraint.operator() == Operator.OTHER && violation == null) {
+            problems.add(at.field("Operand"), "is " + constraint.operand() + "; write " + operators());
         }
-        problems.text(at.member("LTarget"), constraint.left());
-        problems.text(at.member("RTarget"), constraint.right());
+        problems.text(at.field("LTarget"), constraint.left());
+        problems.text(at.field("RTarget"), constraint.right());
         String right = constraint.right();
         if (constraint.operator() == Operator.REGEXP && !right.startsWith("${")) {
             String wrong = PatternLimits.violation(right);
             if (!wrong.isEmpty()) {
-                problems.add(at.member("RTarget"), wrong);
+                problems.add(at.field("RTarget"), wrong);
             }
         }
         if (constraint.operator() == Operator.DISTINCT_PROPERTY && !right.isEmpty() && !isCount(right)) {
-            problems.add(at.member("RTarget"), "is not a number of allocations; write 1 or more, or leave it out");
+            problems.add(at.field("RTarget"), "is not a number of allocations; write 1 or more, or leave it out");
         }
     }
 
@@ -159,7 +158,7 @@ final class ConditionRules {
 
     private static boolean isCount(String text) {
         return text.length() <= 9
-                && text.chars().allMatch(one -> one >= '0' && one <= '9')
-                && text.chars().anyMatch(one -> one != '0');
+                && text.chars().allMatch(c -> c >= '0' && c <= '9')
+                && text.chars().anyMatch(c -> c != '0');
     }
 }

@@ -31,17 +31,17 @@ final class GroupRules {
     }
 
     void check(FieldPath at, TaskGroup group) {
-        problems.range(at.member("Count"), group.count(), 0, JobRules.COUNT_MAX);
-        conditions.constraints(at.member("Constraints"), group.constraints());
+        problems.range(at.field("Count"), group.count(), 0, JobRules.COUNT_MAX);
+        conditions.constraints(at.field("Constraints"), group.constraints());
         conditions.preferences(at, group.preferences());
-        problems.texts(at.member("Meta"), group.meta());
-        problems.range(at.member("EphemeralDisk.SizeMB"), group.diskMb(), DISK_MIN_MB, Integer.MAX_VALUE);
+        problems.texts(at.field("Meta"), group.meta());
+        problems.range(at.field("EphemeralDisk.SizeMB"), group.diskMb(), DISK_MIN_MB, Integer.MAX_VALUE);
         policies.check(at, group);
-        network(at.member("Networks[0]"), group.needs().network());
-        volumes(at.member("Volumes"), group.needs().volumes());
+        network(at.field("Networks[0]"), group.needs().network());
+        volumes(at.field("Volumes"), group.needs().volumes());
         problems.opaque(group.opaque());
         problems.opaque(group.loose());
-        tasks(at.member("Tasks"), group.tasks());
+        tasks(at.field("Tasks"), group.tasks());
     }
 
     private void tasks(FieldPath at, List<Task> tasks) {
@@ -73,32 +73,32 @@ final class GroupRules {
     }
 
     private void task(FieldPath at, Task task) {
-        problems.text(at.member("Driver"), task.driver());
+        problems.text(at.field("Driver"), task.driver());
         int coreCount = task.needs().coreCount();
-        problems.range(at.member("Resources.Cores"), coreCount, 0, CORES_MAX);
+        problems.range(at.field("Resources.Cores"), coreCount, 0, CORES_MAX);
         problems.range(
-                at.member("Resources.CPU"),
+                at.field("Resources.CPU"),
                 task.cpuMhz(),
                 coreCount == 0 ? CPU_MIN_MHZ : 0,
                 coreCount == 0 ? Integer.MAX_VALUE : 0);
-        problems.range(at.member("Resources.MemoryMB"), task.memoryMb(), MEMORY_MIN_MB, Integer.MAX_VALUE);
+        problems.range(at.field("Resources.MemoryMB"), task.memoryMb(), MEMORY_MIN_MB, Integer.MAX_VALUE);
         int memoryMaxMb = task.needs().memoryMaxMb();
         if (memoryMaxMb != 0 && memoryMaxMb != -1 && memoryMaxMb < task.memoryMb()) {
             problems.add(
-                    at.member("Resources.MemoryMaxMB"),
+                    at.field("Resources.MemoryMaxMB"),
                     "is " + memoryMaxMb + "; it must be at least MemoryMB, which is " + task.memoryMb()
                             + ", or -1 for no limit");
         }
-        problems.range(at.member("Resources.SecretsMB"), task.needs().secretsMb(), 0, Integer.MAX_VALUE);
-        devices(at.member("Resources.Devices"), task.needs().devices());
-        conditions.taskConstraints(at.member("Constraints"), task.constraints());
-        conditions.affinities(at.member("Affinities"), task.affinities());
-        problems.texts(at.member("Env"), task.env());
-        problems.texts(at.member("Meta"), task.meta());
+        problems.range(at.field("Resources.SecretsMB"), task.needs().secretsMb(), 0, Integer.MAX_VALUE);
+        devices(at.field("Resources.Devices"), task.needs().devices());
+        conditions.taskConstraints(at.field("Constraints"), task.constraints());
+        conditions.affinities(at.field("Affinities"), task.affinities());
+        problems.texts(at.field("Env"), task.env());
+        problems.texts(at.field("Meta"), task.meta());
         TaskLife life = task.life();
-        problems.range(at.member("KillTimeout"), life.killTimeoutMs(), 0, JobRules.TIME_MAX_MS);
+        problems.range(at.field("KillTimeout"), life.killTimeoutMs(), 0, JobRules.TIME_MAX_MS);
         if (life.sidecar() && (life.phase() == TaskLife.Phase.MAIN || life.phase() == TaskLife.Phase.POSTSTOP)) {
-            problems.add(at.member("Lifecycle.Sidecar"), "is true; only a prestart or poststart task can be a sidecar");
+            problems.add(at.field("Lifecycle.Sidecar"), "is true; only a prestart or poststart task can be a sidecar");
         }
         problems.opaque(task.opaque());
         problems.opaque(task.loose());
@@ -109,26 +109,26 @@ final class GroupRules {
         for (int i = 0; i < devices.size(); i++) {
             DeviceAsk device = devices.get(i);
             FieldPath at = field.item(i);
-            problems.text(at.member("Name"), device.name());
+            problems.text(at.field("Name"), device.name());
             List<String> parts = List.of(device.name().split("/", DEVICE_NAME_PARTS));
             if (parts.contains("")) {
-                problems.add(at.member("Name"), "is no device; write type, vendor/type or vendor/type/name");
+                problems.add(at.field("Name"), "is no device; write type, vendor/type or vendor/type/name");
             }
-            problems.range(at.member("Thousandths"), device.thousandths(), 0, THOUSANDTHS_MAX);
+            problems.range(at.field("Thousandths"), device.thousandths(), 0, THOUSANDTHS_MAX);
             if (device.thousandths() == 0) {
-                problems.range(at.member("Count"), device.count(), 1, DEVICES_MAX);
+                problems.range(at.field("Count"), device.count(), 1, DEVICES_MAX);
             } else if (device.count() != 0) {
                 problems.add(
-                        at.member("Count"),
+                        at.field("Count"),
                         "cannot be combined with Thousandths, a share of one device; remove one of them");
             }
-            conditions.deviceConstraints(at.member("Constraints"), device.constraints());
-            conditions.deviceAffinities(at.member("Affinities"), device.affinities());
+            conditions.deviceConstraints(at.field("Constraints"), device.constraints());
+            conditions.deviceAffinities(at.field("Affinities"), device.affinities());
         }
     }
 
     private void network(FieldPath at, NetworkAsk network) {
-        problems.text(at.member("Mode"), network.mode());
+        problems.text(at.field("Mode"), network.mode());
         if (!network.ports().isEmpty()) {
             ports(at, network);
         }
@@ -136,27 +136,26 @@ final class GroupRules {
 
     private void ports(FieldPath at, NetworkAsk network) {
         List<NetworkAsk.Port> ports = network.ports();
-        problems.length(at.member("ReservedPorts"), ports.size(), PORTS_MAX);
+        problems.length(at.field("ReservedPorts"), ports.size(), PORTS_MAX);
         Set<String> labels = new HashSet<>();
         Set<String> numbers = new HashSet<>();
         for (NetworkAsk.Port port : ports) {
-            FieldPath field = at.member(port.isStatic() ? "ReservedPorts" : "DynamicPorts");
-            problems.name(field.member("Label"), port.label(), NameKind.LABEL);
+            FieldPath field = at.field(port.isStatic() ? "ReservedPorts" : "DynamicPorts");
+            problems.name(field.field("Label"), port.label(), NameKind.LABEL);
             if (!labels.add(port.label())) {
-                problems.add(
-                        field.member("Label"), "is '" + port.label() + "' for the second time; labels must differ");
+                problems.add(field.field("Label"), "is '" + port.label() + "' for the second time; labels must differ");
             }
-            problems.range(field.member("Value"), port.staticPort(), 0, PORT_MAX);
-            problems.range(field.member("To"), port.to(), -1, PORT_MAX);
-            problems.text(field.member("HostNetwork"), port.hostNetwork());
+            problems.range(field.field("Value"), port.staticPort(), 0, PORT_MAX);
+            problems.range(field.field("To"), port.to(), -1, PORT_MAX);
+            problems.text(field.field("HostNetwork"), port.hostNetwork());
             if (port.hostNetwork().startsWith("${") && !network.mode().equals("none")) {
-                conditions.target(field.member("HostNetwork"), port.hostNetwork());
+                conditions.target(field.field("HostNetwork"), port.hostNetwork());
             }
             if (port.isStatic()
                     && !port.ignoreCollision()
                     && !numbers.add(port.staticPort() + " " + port.hostNetwork())) {
                 problems.add(
-                        field.member("Value"), "is " + port.staticPort() + " for the second time; ports must differ");
+                        field.field("Value"), "is " + port.staticPort() + " for the second time; ports must differ");
             }
         }
     }
@@ -164,17 +163,17 @@ final class GroupRules {
     private void volumes(FieldPath field, List<VolumeAsk> volumes) {
         problems.length(field, volumes.size(), JobRules.TASKS_MAX);
         for (VolumeAsk volume : volumes) {
-            FieldPath at = field.member(volume.name());
+            FieldPath at = field.field(volume.name());
             problems.name(at, volume.name(), NameKind.LABEL);
-            problems.text(at.member("Source"), volume.source());
+            problems.text(at.field("Source"), volume.source());
             if (volume.source().isEmpty()) {
-                problems.add(at.member("Source"), "is empty; name the volume");
+                problems.add(at.field("Source"), "is empty; name the volume");
             }
             if (volume.perAllocation() && volume.sticky()) {
-                problems.add(at.member("Sticky"), "is true, and so is PerAlloc; remove one of them");
+                problems.add(at.field("Sticky"), "is true, and so is PerAlloc; remove one of them");
             }
-            problems.text(at.member("AccessMode"), volume.accessMode());
-            problems.text(at.member("AttachmentMode"), volume.attachmentMode());
+            problems.text(at.field("AccessMode"), volume.accessMode());
+            problems.text(at.field("AttachmentMode"), volume.attachmentMode());
         }
     }
 }

@@ -34,8 +34,8 @@ public interface ImpossibleConditions {
     /**
      * Why a condition can never be satisfied.
      *
-     * @param member the member of the condition that is wrong
-     * @param sentence the rest of a sentence that begins with the member
+     * @param member the field of the condition that is wrong
+     * @param sentence the rest of a message that begins with the field
      */
     record Breach(String member, String sentence) {}
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param allAtOnce whether a plan for this job is committed completely or not at all
  * @param datacenters globs with {@code *}; at least one
  * @param multiregion null for a job of one region; an interpolated copy keeps the block
- * @param opaque members that Steppe does not read
+ * @param opaque fields that Steppe does not read
  * @param nodePool pool of the nodes that it may run on; {@code all} = every node
  * @param lineage whether it is a periodic or parameterized parent, or the child of one
  */
@@ -109,9 +109,9 @@ public record Job(
     /** The group called {@code group}. */
     public Optional<TaskGroup> group(String group) {
         for (int i = 0; i < groups.size(); i++) { // called for each row of each plan: an iterator would be garbage
-            TaskGroup one = groups.get(i);
-            if (one.name().equals(group)) {
-                return Optional.of(one);
+            TaskGroup taskGroup = groups.get(i);
+            if (taskGroup.name().equals(group)) {
+                return Optional.of(taskGroup);
             }
         }
         return Optional.empty();
@@ -227,7 +227,7 @@ public record Job(
         return toBuilder().lineage(newLineage).build();
     }
 
-    /** A builder that starts with the members of this record. */
+    /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);
     }

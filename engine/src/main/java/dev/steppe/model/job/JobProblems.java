@@ -34,11 +34,11 @@ final class JobProblems {
         return textBytes;
     }
 
-    /** Adds the problem whose sentence is {@code field} followed by {@code breach}. */
-    void add(FieldPath field, String breach) {
+    /** Adds the problem whose message is {@code field} followed by {@code violation}. */
+    void add(FieldPath field, String violation) {
         if (problems.size() < PROBLEMS_MAX) {
             String written = field.toString();
-            problems.add(new JobProblem(written, written + " " + breach));
+            problems.add(new JobProblem(written, written + " " + violation));
         }
     }
 
@@ -80,9 +80,9 @@ final class JobProblems {
 
     /** Checks that the name at {@code at} is not in {@code names}, and adds it. */
     void unique(Set<String> names, FieldPath at, String name, NameKind kind) {
-        name(at.member("Name"), name, kind);
+        name(at.field("Name"), name, kind);
         if (!names.add(name)) {
-            add(at.member("Name"), "is '" + name + "' for the second time; names must differ");
+            add(at.field("Name"), "is '" + name + "' for the second time; names must differ");
         }
     }
 
@@ -114,18 +114,18 @@ final class JobProblems {
         }
     }
 
-    /** Counts the bytes of unread members. */
+    /** Counts the bytes of unread fields. */
     void opaque(Opaque opaque) {
         textBytes += opaque.lengthBytes();
     }
 
     /** Printable ASCII as it is, any other character as its code point. */
-    private static String shown(char one) {
-        return one > ' ' && one < 0x7f ? "'" + one + "'" : "U+" + hex4(one);
+    private static String shown(char c) {
+        return c > ' ' && c < 0x7f ? "'" + c + "'" : "U+" + hex4(c);
     }
 
-    private static String hex4(char one) {
-        String digits = Integer.toHexString(one);
+    private static String hex4(char c) {
+        String digits = Integer.toHexString(c);
         return "0".repeat(4 - digits.length()) + digits;
     }
 
@@ -133,14 +133,14 @@ final class JobProblems {
     private static long utf8Bytes(String text) {
         long bytes = 0;
         for (int i = 0; i < text.length(); i++) {
-            char one = text.charAt(i);
-            if (one < 0x80) {
+            char c = text.charAt(i);
+            if (c < 0x80) {
                 bytes += 1;
-            } else if (one < 0x800) {
+            } else if (c < 0x800) {
                 bytes += 2;
-            } else if (!Character.isSurrogate(one)) {
+            } else if (!Character.isSurrogate(c)) {
                 bytes += 3;
-            } else if (i + 1 < text.length() && Character.isSurrogatePair(one, text.charAt(i + 1))) {
+            } else if (i + 1 < text.length() && Character.isSurrogatePair(c, text.charAt(i + 1))) {
                 bytes += 4;
                 i++;
             } else {

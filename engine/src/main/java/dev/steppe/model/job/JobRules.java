@@ -19,7 +19,7 @@ public final class JobRules {
     public static final int NAME_MAX_CHARS = 128;
     /** Longest single text, in UTF-8. */
     static final int TEXT_MAX_BYTES = 65_536;
-    /** Longest total of all texts and unread members of a job, in bytes. */
+    /** Longest total of all texts and unread fields of a job, in bytes. */
     public static final int TEXTS_MAX_BYTES = 1 << 20;
     /** Most groups of a job. */
     static final int GROUPS_MAX = 1_000;
@@ -203,14 +203,14 @@ public final class JobRules {
             RegionSpec region = regions.get(i);
             FieldPath at = FieldPath.of("Multiregion.Regions").item(i);
             problems.unique(names, at, region.name(), NameKind.PLAIN);
-            problems.range(at.member("Count"), region.count(), 0, COUNT_MAX);
-            datacenters(at.member("Datacenters"), region.datacenters());
+            problems.range(at.field("Count"), region.count(), 0, COUNT_MAX);
+            datacenters(at.field("Datacenters"), region.datacenters());
             if (region.datacenters().isEmpty() && job.datacenters().isEmpty()) {
-                problems.add(at.member("Datacenters"), "is empty, and the job has none; name at least one in either");
+                problems.add(at.field("Datacenters"), "is empty, and the job has none; name at least one in either");
             }
-            problems.texts(at.member("Meta"), region.meta());
+            problems.texts(at.field("Meta"), region.meta());
             if (!region.nodePool().isEmpty()) {
-                problems.name(at.member("NodePool"), region.nodePool(), NameKind.PLAIN);
+                problems.name(at.field("NodePool"), region.nodePool(), NameKind.PLAIN);
             }
         }
     }
@@ -227,9 +227,9 @@ public final class JobRules {
             }
             problems.length(FieldPath.of("Periodic.Specs"), periodic.crons().size(), CRONS_MAX);
             for (String cron : periodic.crons()) {
-                String breach = Timetable.breach(cron);
-                if (!breach.isEmpty()) {
-                    problems.add(FieldPath.of("Periodic.Spec"), "is no cron expression: " + breach);
+                String violation = Timetable.violation(cron);
+                if (!violation.isEmpty()) {
+                    problems.add(FieldPath.of("Periodic.Spec"), "is no cron expression: " + violation);
                 }
             }
             problems.name(FieldPath.of("Periodic.TimeZone"), periodic.timeZone(), NameKind.TIME_ZONE);

@@ -7,12 +7,13 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ordered regions of a job and how a new version is rolled out over them ({@code engine/docs/reference/job-file.md#regions}).
+ * The ordered regions of a job and how a new version is rolled out over them
+ * ({@code engine/docs/reference/job-file.md#regions}).
  *
  * @param strategy how a new version moves over the regions
  * @param regions at least one, in rollout order, names unique
  * @param replaced what the submission had where this copy of one region has other values; null in the submission, and
- *     in copies that the first release made
+ *     in copies that release e3bee49 made
  * @param unscaledCounts in the copy of a region: the counts that scaled groups had before they were scaled, by group
  */
 public record Multiregion(
@@ -47,7 +48,7 @@ public record Multiregion(
         return strategy.onFailure();
     }
 
-    /** Whether the first release could read it. */
+    /** Whether release e3bee49 could read it. */
     public boolean isBasic() {
         return strategy.isBasic() && replaced == null && unscaledCounts.isEmpty();
     }

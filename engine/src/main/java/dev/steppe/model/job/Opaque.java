@@ -3,9 +3,9 @@ package dev.steppe.model.job;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Members of a job document that Steppe does not interpret; stored and returned byte for byte. Compared by content. */
+/** Fields of a job document that Steppe does not interpret; stored and returned byte for byte. Compared by content. */
 public final class Opaque {
-    /** No such members. */
+    /** No such fields. */
     public static final Opaque NONE = new Opaque(new byte[0]);
 
     private final byte[] bytes;

@@ -7,8 +7,8 @@ import dev.steppe.model.job.policy.Scaling;
 import dev.steppe.model.job.policy.Update;
 
 /**
- * Rules for the policies of a group ({@code engine/docs/jobs/jobs.md#job-types}). Policies that do not apply to the job's
- * type are ignored, here and by planners.
+ * Rules for the policies of a group ({@code engine/docs/jobs/jobs.md#job-types}). Policies that do not apply to the
+ * job's type are ignored, here and by planners.
  */
 final class PolicyRules {
     private static final int PERCENT_MAX = 100;
@@ -25,21 +25,21 @@ final class PolicyRules {
 
     void check(FieldPath at, TaskGroup group) {
         if (!job.type().runsToCompletion()) {
-            update(at.member("Update"), group.update());
+            update(at.field("Update"), group.update());
         }
         if (!job.type().isOnEveryNode()) {
-            reschedule(at.member("ReschedulePolicy"), group.policies().reschedule());
+            reschedule(at.field("ReschedulePolicy"), group.policies().reschedule());
         }
         if (job.type() == JobType.SERVICE) {
             Migrate migrate = group.policies().migrate();
-            problems.range(at.member("Migrate.MaxParallel"), migrate.maxParallel(), 0, Long.MAX_VALUE);
-            health(at.member("Migrate"), migrate.minHealthyTimeMs(), migrate.healthyDeadlineMs(), problems.isWide());
+            problems.range(at.field("Migrate.MaxParallel"), migrate.maxParallel(), 0, Long.MAX_VALUE);
+            health(at.field("Migrate"), migrate.minHealthyTimeMs(), migrate.healthyDeadlineMs(), problems.isWide());
         }
-        disconnect(at.member("Disconnect"), group.policies().disconnect());
+        disconnect(at.field("Disconnect"), group.policies().disconnect());
         long maxRunMs = group.policies().maxRunDurationMs();
-        problems.range(at.member("MaxRunDuration"), maxRunMs, 0, JobRules.TIME_MAX_MS);
+        problems.range(at.field("MaxRunDuration"), maxRunMs, 0, JobRules.TIME_MAX_MS);
         if (maxRunMs != 0 && !job.type().runsToCompletion()) {
-            problems.add(at.member("MaxRunDuration"), "is for jobs of type batch and sysbatch only; remove it");
+            problems.add(at.field("MaxRunDuration"), "is for jobs of type batch and sysbatch only; remove it");
         }
         Scaling scaling = group.policies().scaling();
         if (scaling != null) {
@@ -48,36 +48,35 @@ final class PolicyRules {
     }
 
     private void update(FieldPath at, Update update) {
-        problems.range(at.member("MaxParallel"), update.maxParallel(), 0, Long.MAX_VALUE);
+        problems.range(at.field("MaxParallel"), update.maxParallel(), 0, Long.MAX_VALUE);
         if (update.maxParallel() == 0 && job.multiregion() != null) {
             // Without deployments a region would never report that it is complete.
-            problems.add(at.member("MaxParallel"), "is 0; in a job of several regions it must be 1 or more");
+            problems.add(at.field("MaxParallel"), "is 0; in a job of several regions it must be 1 or more");
         }
         health(at, update.minHealthyTimeMs(), update.healthyDeadlineMs(), false);
-        problems.range(at.member("ProgressDeadline"), update.progressDeadlineMs(), 0, JobRules.TIME_MAX_MS);
-        problems.range(at.member("Stagger"), update.staggerMs(), 0, JobRules.TIME_MAX_MS);
+        problems.range(at.field("ProgressDeadline"), update.progressDeadlineMs(), 0, JobRules.TIME_MAX_MS);
+        problems.range(at.field("Stagger"), update.staggerMs(), 0, JobRules.TIME_MAX_MS);
         if (update.progressDeadlineMs() != 0 && update.healthyDeadlineMs() >= update.progressDeadlineMs()) {
             problems.add(
-                    at.member("HealthyDeadline"),
+                    at.field("HealthyDeadline"),
                     "is " + update.healthyDeadlineMs() + " ms; it must be below ProgressDeadline, which is "
                             + update.progressDeadlineMs() + " ms");
         }
         if (job.type() == JobType.SYSTEM && update.canary() > PERCENT_MAX) {
-            problems.add(
-                    at.member("Canary"), "is " + update.canary() + " per cent of the nodes; it may be at most 100");
+            problems.add(at.field("Canary"), "is " + update.canary() + " per cent of the nodes; it may be at most 100");
         }
-        problems.range(at.member("Canary"), update.canary(), 0, JobRules.COUNT_MAX);
+        problems.range(at.field("Canary"), update.canary(), 0, JobRules.COUNT_MAX);
         if (update.autoPromote() && update.canary() == 0) {
-            problems.add(at.member("AutoPromote"), "is true, but there are no canaries; set Canary, or remove it");
+            problems.add(at.field("AutoPromote"), "is true, but there are no canaries; set Canary, or remove it");
         }
     }
 
     private void health(FieldPath at, long minHealthyTimeMs, long healthyDeadlineMs, boolean mayBeEqual) {
-        problems.range(at.member("MinHealthyTime"), minHealthyTimeMs, 0, JobRules.TIME_MAX_MS);
-        problems.range(at.member("HealthyDeadline"), healthyDeadlineMs, 0, JobRules.TIME_MAX_MS);
+        problems.range(at.field("MinHealthyTime"), minHealthyTimeMs, 0, JobRules.TIME_MAX_MS);
+        problems.range(at.field("HealthyDeadline"), healthyDeadlineMs, 0, JobRules.TIME_MAX_MS);
         if (mayBeEqual ? minHealthyTimeMs > healthyDeadlineMs : minHealthyTimeMs >= healthyDeadlineMs) {
             problems.add(
-                    at.member("MinHealthyTime"),
+                    at.field("MinHealthyTime"),
                     "is " + minHealthyTimeMs + " ms; it must be " + (mayBeEqual ? "at most" : "below")
                             + " HealthyDeadline, which is " + healthyDeadlineMs + " ms");
         }
@@ -89,51 +88,51 @@ final class PolicyRules {
         }
         if (reschedule.unlimited() && reschedule.attempts() != 0) {
             problems.add(
-                    at.member("Attempts"),
+                    at.field("Attempts"),
                     "is " + reschedule.attempts() + ", and Unlimited is true; remove one of them");
         }
-        problems.range(at.member("Attempts"), reschedule.attempts(), 0, JobRules.COUNT_MAX);
-        problems.range(at.member("Delay"), reschedule.delayMs(), RESCHEDULE_DELAY_MIN_MS, JobRules.TIME_MAX_MS);
-        problems.range(at.member("MaxDelay"), reschedule.maxDelayMs(), 0, JobRules.TIME_MAX_MS);
+        problems.range(at.field("Attempts"), reschedule.attempts(), 0, JobRules.COUNT_MAX);
+        problems.range(at.field("Delay"), reschedule.delayMs(), RESCHEDULE_DELAY_MIN_MS, JobRules.TIME_MAX_MS);
+        problems.range(at.field("MaxDelay"), reschedule.maxDelayMs(), 0, JobRules.TIME_MAX_MS);
         boolean grows = reschedule.growth() != Reschedule.Growth.CONSTANT;
         if (grows && reschedule.maxDelayMs() != 0 && reschedule.maxDelayMs() < reschedule.delayMs()) {
             problems.add(
-                    at.member("MaxDelay"),
+                    at.field("MaxDelay"),
                     "is " + reschedule.maxDelayMs() + " ms; it must be at least Delay, which is " + reschedule.delayMs()
                             + " ms");
         }
         if (!reschedule.unlimited()) {
             problems.range(
-                    at.member("Interval"), reschedule.intervalMs(), RESCHEDULE_INTERVAL_MIN_MS, JobRules.TIME_MAX_MS);
+                    at.field("Interval"), reschedule.intervalMs(), RESCHEDULE_INTERVAL_MIN_MS, JobRules.TIME_MAX_MS);
         }
     }
 
     private void disconnect(FieldPath at, Disconnect disconnect) {
-        problems.range(at.member("LostAfter"), disconnect.lostAfterMs(), 0, JobRules.TIME_MAX_MS);
-        problems.range(at.member("StopOnClientAfter"), disconnect.stopOnClientAfterMs(), 0, JobRules.TIME_MAX_MS);
+        problems.range(at.field("LostAfter"), disconnect.lostAfterMs(), 0, JobRules.TIME_MAX_MS);
+        problems.range(at.field("StopOnClientAfter"), disconnect.stopOnClientAfterMs(), 0, JobRules.TIME_MAX_MS);
         if (disconnect.stopOnClientAfterMs() == 0) {
             return;
         }
         if (disconnect.lostAfterMs() != 0) {
-            problems.add(at.member("StopOnClientAfter"), "cannot be combined with LostAfter; remove one of them");
+            problems.add(at.field("StopOnClientAfter"), "cannot be combined with LostAfter; remove one of them");
         }
         if (job.type().isOnEveryNode()) {
-            problems.add(at.member("StopOnClientAfter"), "is for jobs of type service and batch only; remove it");
+            problems.add(at.field("StopOnClientAfter"), "is for jobs of type service and batch only; remove it");
         }
     }
 
     private void scaling(FieldPath at, Scaling scaling, int count) {
-        problems.range(at.member("Scaling.Min"), scaling.min(), 0, JobRules.COUNT_MAX);
+        problems.range(at.field("Scaling.Min"), scaling.min(), 0, JobRules.COUNT_MAX);
         problems.range(
-                at.member("Scaling.Max"), scaling.max(), 0, problems.isWide() ? Integer.MAX_VALUE : JobRules.COUNT_MAX);
+                at.field("Scaling.Max"), scaling.max(), 0, problems.isWide() ? Integer.MAX_VALUE : JobRules.COUNT_MAX);
         if (scaling.min() > scaling.max()) {
             problems.add(
-                    at.member("Scaling.Min"),
+                    at.field("Scaling.Min"),
                     "is " + scaling.min() + "; it may be at most Max, which is " + scaling.max());
         } else if ((count < scaling.min() || count > scaling.max()) && !(count == 0 && job.multiregion() != null)) {
             // A count of 0 means the region's count, which is not known here.
             problems.add(
-                    at.member("Count"),
+                    at.field("Count"),
                     "is " + count + "; its Scaling block allows " + scaling.min() + " to " + scaling.max());
         }
     }

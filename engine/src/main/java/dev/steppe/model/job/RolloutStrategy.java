@@ -3,8 +3,8 @@ package dev.steppe.model.job;
 import dev.steppe.base.Required;
 
 /**
- * How a new version moves over the regions of a job ({@code engine/docs/jobs/rollouts.md#strategy}). Equal in all regions
- * and on all servers.
+ * How a new version moves over the regions of a job ({@code engine/docs/jobs/rollouts.md#strategy}). Equal in all
+ * regions and on all servers.
  *
  * @param maxParallel how many regions may roll out at once; 0 = all
  * @param onFailure which other regions fail if one fails
@@ -103,7 +103,7 @@ public record RolloutStrategy(
                 maxParallel, onFailure, Waiting.DEFAULT, Waiting.DEFAULT, 0, Approval.NONE, Commit.FAST);
     }
 
-    /** Whether it only has values that the first release knew. */
+    /** Whether it only has values that release e3bee49 knew. */
     public boolean isBasic() {
         return equals(of(maxParallel, onFailure));
     }

@@ -17,8 +17,8 @@ import java.util.TreeMap;
  * @param cpuMhz 1 and up; 0 if it reserves whole cores
  * @param memoryMb 10 and up
  * @param env environment of the process; a change is a destructive update
- * @param opaque members that Steppe does not interpret, such as {@code Config}; a change is a destructive update
- * @param loose members that Steppe does not interpret and that can change in place, such as {@code Services}
+ * @param opaque fields that Steppe does not interpret, such as {@code Config}; a change is a destructive update
+ * @param loose fields that Steppe does not interpret and that can change in place, such as {@code Services}
  */
 public record Task(
         String name,
@@ -104,7 +104,7 @@ public record Task(
         return toBuilder().env(newEnv).build();
     }
 
-    /** A builder that starts with the members of this record. */
+    /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);
     }

@@ -21,8 +21,8 @@ import java.util.TreeMap;
  * @param count how many allocations; in a multi-region job 0 means "the region's count"
  * @param update how it is updated to a new version
  * @param diskMb disk of each allocation, MiB
- * @param opaque members that Steppe does not interpret; a change is a destructive update
- * @param loose members that Steppe does not interpret and that can change in place, such as {@code Services}
+ * @param opaque fields that Steppe does not interpret; a change is a destructive update
+ * @param loose fields that Steppe does not interpret and that can change in place, such as {@code Services}
  */
 public record TaskGroup(
         String name,
@@ -86,8 +86,8 @@ public record TaskGroup(
 
     /**
      * Resources of one allocation: the maximum over the phases of its tasks
-     * ({@code engine/docs/reference/capacity.md#resources-of-a-group}) plus the group's disk. Reserved cores are not included:
-     * their MHz depend on the node.
+     * ({@code engine/docs/reference/capacity.md#resources-of-a-group}) plus the group's disk. Reserved cores are not
+     * included: their MHz depend on the node.
      */
     public Resources resources() {
         long cpuMhz = 0;
@@ -191,7 +191,7 @@ public record TaskGroup(
                 .build();
     }
 
-    /** A builder that starts with the members of this record. */
+    /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);
     }

@@ -8,9 +8,9 @@ import java.util.List;
 
 /**
  * Fills in the policies that a group leaves out with the defaults of its job's type
- * ({@code engine/docs/jobs/jobs.md#job-types}), whether the type or the groups are set first. Explicit policies stay, even
- * if they equal a default; so the defaults here are distinct objects, recognized by identity. Policies that were stored
- * and read again count as explicit.
+ * ({@code engine/docs/jobs/jobs.md#job-types}), whether the type or the groups are set first. Explicit policies stay,
+ * even if they equal a default; so the defaults here are distinct objects, recognized by identity. Policies that were
+ * stored and read again count as explicit.
  */
 final class TypeDefaults {
     /** Marks an update policy that was left out. */
@@ -26,13 +26,18 @@ final class TypeDefaults {
 
     private TypeDefaults() {}
 
-    private static Update copy(Update one) {
-        return one.withCanary(one.canary(), one.autoPromote());
+    private static Update copy(Update update) {
+        return update.withCanary(update.canary(), update.autoPromote());
     }
 
-    private static Reschedule copy(Reschedule one) {
+    private static Reschedule copy(Reschedule reschedule) {
         return new Reschedule(
-                one.attempts(), one.intervalMs(), one.delayMs(), one.growth(), one.maxDelayMs(), one.unlimited());
+                reschedule.attempts(),
+                reschedule.intervalMs(),
+                reschedule.delayMs(),
+                reschedule.growth(),
+                reschedule.maxDelayMs(),
+                reschedule.unlimited());
     }
 
     /** An immutable copy of {@code groups} with the defaults of this type. */

@@ -2,7 +2,7 @@
  * Job specifications: jobs, task groups, tasks, update policies and region lists as immutable values, and their
  * validation.
  *
- * <p>Members that Steppe does not interpret are stored as {@link dev.steppe.model.job.Opaque} bytes and returned
+ * <p>Fields that Steppe does not interpret are stored as {@link dev.steppe.model.job.Opaque} bytes and returned
  * unchanged. Not here: JSON ({@code jobspec}), the binary encoding ({@code codec}), and the allocations and deployments
  * of a job ({@code model.placement}, {@code model.rollout}).
  */

@@ -21,7 +21,7 @@ public record KeyValue(String key, Opaque value, long createIndex, long modifyIn
         Required.value("KeyValue.value", value);
     }
 
-    /** Why nothing can be stored under {@code key}, one sentence; empty if something can. */
+    /** Why nothing can be stored under {@code key}, a message; empty if something can. */
     public static String refusal(String key) {
         if (key.isEmpty()) {
             return "a key of a value is empty; name it";
@@ -43,13 +43,13 @@ public record KeyValue(String key, Opaque value, long createIndex, long modifyIn
     public static int compare(String left, String right) {
         int end = Math.min(left.length(), right.length());
         for (int i = 0; i < end; i++) {
-            char one = left.charAt(i);
-            char other = right.charAt(i);
-            if (one != other) {
-                boolean isSurrogate = Character.isSurrogate(one);
+            char first = left.charAt(i);
+            char second = right.charAt(i);
+            if (first != second) {
+                boolean isSurrogate = Character.isSurrogate(first);
                 // A surrogate begins a code point above all that fit into one char.
-                return isSurrogate == Character.isSurrogate(other)
-                        ? Character.compare(one, other)
+                return isSurrogate == Character.isSurrogate(second)
+                        ? Character.compare(first, second)
                         : isSurrogate ? 1 : -1;
             }
         }

@@ -78,7 +78,7 @@ public record Node(
         return new Node(id, id, datacenter, "", new TreeMap<>(), new TreeMap<>(), capacity);
     }
 
-    /** A builder that starts with the members of this record. */
+    /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);
     }

@@ -27,33 +27,31 @@ public final class NodeRules {
 
     private NodeRules() {}
 
-    /**
-     * Why {@code nodes} cannot be registered together, as one sentence about the first violation; empty if they can.
-     */
+    /** Why {@code nodes} cannot be registered together, as a message about the first violation; empty if they can. */
     public static String refusal(List<Node> nodes) {
         if (nodes.isEmpty() || nodes.size() > NODES_MAX) {
             return nodes.size() + " nodes are registered at once; name 1 to " + NODES_MAX;
         }
         for (int i = 0; i < nodes.size(); i++) {
-            String breach = breach(nodes.get(i));
-            if (!breach.isEmpty()) {
-                return "Nodes[" + i + "]." + breach;
+            String violation = violation(nodes.get(i));
+            if (!violation.isEmpty()) {
+                return "Nodes[" + i + "]." + violation;
             }
         }
         return "";
     }
 
-    private static String breach(Node node) {
-        String breach = name("ID", node.id(), "-_.~:@+/");
-        breach = breach.isEmpty() ? label("Name", node.name()) : breach;
-        breach = breach.isEmpty() ? name("Datacenter", node.datacenter(), "-_.~:@+") : breach;
-        breach = breach.isEmpty() ? label("NodeClass", node.nodeClass()) : breach;
-        breach = breach.isEmpty() ? texts("Attributes", node.attributes()) : breach;
-        breach = breach.isEmpty() ? texts("Meta", node.meta()) : breach;
-        breach = breach.isEmpty() ? volume(node) : breach;
-        breach = breach.isEmpty() ? amount("CPU", node.capacity().cpuMhz(), 1) : breach;
-        breach = breach.isEmpty() ? amount("MemoryMB", node.capacity().memoryMb(), 1) : breach;
-        return breach.isEmpty() ? amount("DiskMB", node.capacity().diskMb(), 0) : breach;
+    private static String violation(Node node) {
+        String violation = name("ID", node.id(), "-_.~:@+/");
+        violation = violation.isEmpty() ? label("Name", node.name()) : violation;
+        violation = violation.isEmpty() ? name("Datacenter", node.datacenter(), "-_.~:@+") : violation;
+        violation = violation.isEmpty() ? label("NodeClass", node.nodeClass()) : violation;
+        violation = violation.isEmpty() ? texts("Attributes", node.attributes()) : violation;
+        violation = violation.isEmpty() ? texts("Meta", node.meta()) : violation;
+        violation = violation.isEmpty() ? volume(node) : violation;
+        violation = violation.isEmpty() ? amount("CPU", node.capacity().cpuMhz(), 1) : violation;
+        violation = violation.isEmpty() ? amount("MemoryMB", node.capacity().memoryMb(), 1) : violation;
+        return violation.isEmpty() ? amount("DiskMB", node.capacity().diskMb(), 0) : violation;
     }
 
     private static String name(String field, String name, String marks) {
@@ -61,10 +59,10 @@ public final class NodeRules {
             return field + " has " + name.length() + " characters; it must have 1 to " + NAME_MAX_CHARS;
         }
         for (int i = 0; i < name.length(); i++) {
-            char one = name.charAt(i);
-            boolean letter = (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z');
-            if (!letter && !(one >= '0' && one <= '9') && marks.indexOf(one) < 0) {
-                return field + " has U+" + Integer.toHexString(0x10000 | one).substring(1) + " at character " + (i + 1)
+            char c = name.charAt(i);
+            boolean letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+            if (!letter && !(c >= '0' && c <= '9') && marks.indexOf(c) < 0) {
+                return field + " has U+" + Integer.toHexString(0x10000 | c).substring(1) + " at character " + (i + 1)
                         + "; use letters, digits and " + marks;
             }
         }
@@ -76,7 +74,7 @@ public final class NodeRules {
         if (text.length() > NAME_MAX_CHARS) {
             return field + " has " + text.length() + " characters; it may have at most " + NAME_MAX_CHARS;
         }
-        if (text.chars().anyMatch(one -> one < ' ' || one == 0x7f)) {
+        if (text.chars().anyMatch(c -> c < ' ' || c == 0x7f)) {
             return field + " has a control character; remove it";
         }
         return wellFormed(field, text);
@@ -90,10 +88,10 @@ public final class NodeRules {
             if (entry.getKey().isEmpty()) {
                 return field + " has an empty key; remove it";
             }
-            String breach = text(field, entry.getKey());
-            breach = breach.isEmpty() ? text(field, entry.getValue()) : breach;
-            if (!breach.isEmpty()) {
-                return breach;
+            String violation = text(field, entry.getKey());
+            violation = violation.isEmpty() ? text(field, entry.getValue()) : violation;
+            if (!violation.isEmpty()) {
+                return violation;
             }
         }
         return "";

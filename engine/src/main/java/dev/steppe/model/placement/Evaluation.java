@@ -148,7 +148,7 @@ public record Evaluation(
                 .build();
     }
 
-    /** A builder that starts with the members of this record. */
+    /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);
     }

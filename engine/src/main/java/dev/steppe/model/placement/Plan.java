@@ -158,7 +158,7 @@ public record Plan(
                     false);
         }
 
-        /** A builder that starts with the members of this record. */
+        /** A builder that starts with the components of this record. */
         public Builder toBuilder() {
             return new Builder(this);
         }
@@ -384,7 +384,7 @@ public record Plan(
         }
     }
 
-    /** A builder that starts with the members of this record. */
+    /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);
     }

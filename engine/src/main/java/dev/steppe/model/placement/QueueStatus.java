@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The jobs that wait for capacity, and what they need together ({@code engine/docs/jobs/queue.md#looking-at-the-queue}).
+ * The jobs that wait for capacity, and what they need together
+ * ({@code engine/docs/jobs/queue.md#looking-at-the-queue}).
  *
  * @param index last log entry of the view
  * @param jobs by node pool, and then in the order in which they are served
@@ -87,7 +88,7 @@ public record QueueStatus(long index, List<WaitingJob> jobs, List<Demand> demand
      * What one allocation needs.
      *
      * @param coreCount reserved cores, whose CPU is not part of {@code resources}
-     * @param deviceThousandths by the name that the job asks for; 1,000 for each whole device
+     * @param deviceThousandths by the name that the job requests; 1,000 for each whole device
      */
     public record Shape(Resources resources, int coreCount, SortedMap<String, Long> deviceThousandths) {
         /** Takes an ordered copy. */

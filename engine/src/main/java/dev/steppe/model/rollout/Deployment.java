@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param version job version that is deployed
  * @param status current state
  * @param reason why it is FAILED or CANCELLED; else NONE
- * @param description one sentence for operators; names the peer region where there is one
+ * @param description a message for operators; names the peer region where there is one
  * @param groups one for each group that it deploys, in the job's order
  * @param membership its part in a multi-region rollout; null for a deployment of this region alone, as every revert is
  * @param createIndex entry that created it
@@ -88,7 +88,7 @@ public record Deployment(
             return healthyCount >= desiredTotal;
         }
 
-        /** A builder that starts with the members of this record. */
+        /** A builder that starts with the components of this record. */
         public Builder toBuilder() {
             return new Builder(this);
         }
@@ -236,7 +236,7 @@ public record Deployment(
         return toBuilder().membership(newMembership).modifyIndex(index).build();
     }
 
-    /** A builder that starts with the members of this record. */
+    /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);
     }

@@ -47,7 +47,7 @@ public record RolloutMembership(
         }
     }
 
-    /** A membership with the defaults of all values that the first release did not know. */
+    /** A membership with the defaults of all values that release e3bee49 did not know. */
     public RolloutMembership(
             String rolloutId,
             String region,
@@ -148,7 +148,7 @@ public record RolloutMembership(
                 statusSinceMs);
     }
 
-    /** The same membership as far as the first release knew it. */
+    /** The same membership as far as release e3bee49 knew it. */
     public RolloutMembership toBasic() {
         return new RolloutMembership(
                 rolloutId,

@@ -44,11 +44,11 @@ public record StagedSpec(
 
     /** The version that deployment {@code id} waits for: this one, or one that it covers; null if there is none. */
     public @Nullable StagedSpec of(long id) {
-        StagedSpec one = this;
-        while (one != null && one.deploymentId != id) {
-            one = one.covered;
+        StagedSpec staged = this;
+        while (staged != null && staged.deploymentId != id) {
+            staged = staged.covered;
         }
-        return one;
+        return staged;
     }
 
     /** What stays staged without the version of deployment {@code id}; null if nothing does. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The epochs of a log, and marks with the wall-clock time of its entries. An entry has the time of the last mark at or
- * before it, so an answer never changes once the entry is applied.
+ * before it, so a response never changes once the entry is applied.
  *
  * <p>Immutable for its readers. A timeline shares its arrays with the one that it was made from, and writes behind that
  * one's end: only one thread adds marks, and only to the newest timeline.

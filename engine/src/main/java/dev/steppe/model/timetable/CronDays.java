@@ -40,8 +40,9 @@ final class CronDays {
     private static List<FieldExpression> moving(FieldExpression field) {
         List<FieldExpression> parts = field instanceof And list ? list.getExpressions() : List.of(field);
         return parts.stream()
-                .filter(part -> (part instanceof On one && one.getSpecialChar().getValue() != SpecialChar.NONE)
-                        || CronValues.endsWithMonth(part))
+                .filter(part ->
+                        (part instanceof On single && single.getSpecialChar().getValue() != SpecialChar.NONE)
+                                || CronValues.endsWithMonth(part))
                 .toList();
     }
 
@@ -62,15 +63,15 @@ final class CronDays {
         if (part instanceof Between range) {
             return date.getDayOfMonth() >= CronValues.number(range.getFrom());
         }
-        On one = (On) part;
+        On single = (On) part;
         int last = date.lengthOfMonth();
-        return switch (one.getSpecialChar().getValue()) {
-            case L -> date.getDayOfMonth() == last - Math.max(0, one.getNth().getValue());
+        return switch (single.getSpecialChar().getValue()) {
+            case L -> date.getDayOfMonth() == last - Math.max(0, single.getNth().getValue());
             case LW -> date.equals(weekdayNear(date.withDayOfMonth(last)));
             case W ->
-                one.getTime().getValue() <= last
+                single.getTime().getValue() <= last
                         && date.equals(
-                                weekdayNear(date.withDayOfMonth(one.getTime().getValue())));
+                                weekdayNear(date.withDayOfMonth(single.getTime().getValue())));
             default -> false;
         };
     }
@@ -84,12 +85,13 @@ final class CronDays {
         };
     }
 
-    private static boolean isDayOfWeek(On one, LocalDate date) {
-        int day = one.getTime().getValue();
+    private static boolean isDayOfWeek(On single, LocalDate date) {
+        int day = single.getTime().getValue();
         boolean isDay = date.getDayOfWeek().getValue() == (day == SUNDAY ? DayOfWeek.SUNDAY.getValue() : day);
-        return switch (one.getSpecialChar().getValue()) {
+        return switch (single.getSpecialChar().getValue()) {
             case L -> day < 0 ? date.getDayOfWeek() == DayOfWeek.SUNDAY : isDay && isInLastWeek(date);
-            case HASH -> isDay && (date.getDayOfMonth() + 6) / 7 == one.getNth().getValue();
+            case HASH ->
+                isDay && (date.getDayOfMonth() + 6) / 7 == single.getNth().getValue();
             default -> false;
         };
     }

@@ -37,7 +37,7 @@ final class CronValues {
 
     private static void add(FieldExpression part, int step, int min, int max, BitSet values) {
         if (part instanceof And list) {
-            list.getExpressions().forEach(one -> add(one, step, min, max, values));
+            list.getExpressions().forEach(expression -> add(expression, step, min, max, values));
         } else if (part instanceof Every every) {
             FieldExpression from = every.getExpression();
             int period = every.getPeriod().getValue();
@@ -52,8 +52,8 @@ final class CronValues {
             add(number(range.getFrom()), number(range.getTo()), step, values);
         } else if (part instanceof Always) {
             add(min, max, step, values);
-        } else if (part instanceof On one && one.getSpecialChar().getValue() == SpecialChar.NONE) {
-            values.set(one.getTime().getValue());
+        } else if (part instanceof On single && single.getSpecialChar().getValue() == SpecialChar.NONE) {
+            values.set(single.getTime().getValue());
         }
     }
 

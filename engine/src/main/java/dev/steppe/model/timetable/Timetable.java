@@ -34,7 +34,7 @@ public final class Timetable {
     }
 
     /**
-     * The timetable of {@code crons} in {@code timeZone}; throws IllegalArgumentException if {@link #breach} or
+     * The timetable of {@code crons} in {@code timeZone}; throws IllegalArgumentException if {@link #violation} or
      * {@link #isTimeZone} rejects one of them.
      */
     public static Timetable of(List<String> crons, String timeZone) {
@@ -71,7 +71,7 @@ public final class Timetable {
     }
 
     /** What is wrong with a cron expression; empty if it is valid. */
-    public static String breach(String cron) {
+    public static String violation(String cron) {
         try {
             CronSyntax.parse(cron);
             return "";
@@ -105,8 +105,8 @@ public final class Timetable {
         }
         Instant after = Instant.ofEpochMilli(Math.max(0, afterMs));
         OptionalLong first = OptionalLong.empty();
-        for (CronSchedule one : schedules) {
-            Instant next = one.next(after, rules);
+        for (CronSchedule schedule : schedules) {
+            Instant next = schedule.next(after, rules);
             if (next != null && (first.isEmpty() || next.toEpochMilli() < first.getAsLong())) {
                 first = OptionalLong.of(next.toEpochMilli());
             }

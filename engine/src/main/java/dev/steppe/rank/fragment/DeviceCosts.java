@@ -37,7 +37,7 @@ final class DeviceCosts {
         if (kind != FreeColumns.MIXED && isUseless(kind)) {
             return GroupRequest.TOO_FEW;
         }
-        int state = needs.asksWholesOnly() ? free.wholesState[ordinal] : free.deviceState[ordinal];
+        int state = needs.requestsWholesOnly() ? free.wholesState[ordinal] : free.deviceState[ordinal];
         if (state >= ofState.length) {
             int known = ofState.length;
             ofState = Arrays.copyOf(ofState, Math.max(256, (state + 1) * 2));

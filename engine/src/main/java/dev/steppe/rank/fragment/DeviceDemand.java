@@ -72,7 +72,7 @@ final class DeviceDemand implements DeviceCost {
     }
 
     /** Equal requests for devices, and their number. */
-    private record Asked(BitSet kinds, int count, int thousandths, long weight) {
+    private record Request(BitSet kinds, int count, int thousandths, long weight) {
         /** Thousandths of devices that all of these requests need. */
         long amount() {
             return weight * count * thousandths;
@@ -93,13 +93,13 @@ final class DeviceDemand implements DeviceCost {
                 }
             }
         }
-        List<Asked> asked = weights.entrySet().stream()
-                .map(one -> read(one.getKey(), one.getValue(), kinds, reader))
+        List<Request> requested = weights.entrySet().stream()
+                .map(entry -> read(entry.getKey(), entry.getValue(), kinds, reader))
                 .toList();
-        long amount = asked.stream().mapToLong(Asked::amount).sum();
+        long amount = requested.stream().mapToLong(Request::amount).sum();
         Model[] models = new Model[kinds.count()];
         for (int kind = 0; kind < models.length; kind++) {
-            models[kind] = model(asked, kind, supply, amount);
+            models[kind] = model(requested, kind, supply, amount);
         }
         return amount == 0
                 ? new DeviceDemand(models, 0, 0)
@@ -108,49 +108,50 @@ final class DeviceDemand implements DeviceCost {
     }
 
     private static boolean add(TaskGroup group, long count, Map<DeviceAsk, Long> weights) {
-        boolean asksAny = false;
+        boolean requestsAny = false;
         for (Task task : group.tasks()) {
-            for (DeviceAsk ask : task.needs().devices()) {
-                asksAny = true;
+            for (DeviceAsk request : task.needs().devices()) {
+                requestsAny = true;
                 if (count > 0) {
-                    weights.merge(withoutAffinities(ask), count, Long::sum);
+                    weights.merge(withoutAffinities(request), count, Long::sum);
                 }
             }
         }
-        return asksAny;
+        return requestsAny;
     }
 
-    private static DeviceAsk withoutAffinities(DeviceAsk ask) {
-        return ask.affinities().isEmpty()
-                ? ask
-                : new DeviceAsk(ask.name(), ask.count(), ask.thousandths(), ask.constraints(), List.of());
+    private static DeviceAsk withoutAffinities(DeviceAsk request) {
+        return request.affinities().isEmpty()
+                ? request
+                : new DeviceAsk(
+                        request.name(), request.count(), request.thousandths(), request.constraints(), List.of());
     }
 
-    private static Asked read(DeviceAsk ask, long weight, DeviceKinds kinds, NodeReader reader) {
+    private static Request read(DeviceAsk request, long weight, DeviceKinds kinds, NodeReader reader) {
         BitSet wanted = new BitSet();
-        var isAsked = reader.devices(ask);
+        var isRequested = reader.devices(request);
         for (int kind = 0; kind < kinds.count(); kind++) {
-            wanted.set(kind, isAsked.test(kinds.example(kind)));
+            wanted.set(kind, isRequested.test(kinds.example(kind)));
         }
-        boolean isShare = ask.thousandths() > 0;
-        return new Asked(wanted, isShare ? 1 : ask.count(), isShare ? ask.thousandths() : WHOLE, weight);
+        boolean isShare = request.thousandths() > 0;
+        return new Request(wanted, isShare ? 1 : request.count(), isShare ? request.thousandths() : WHOLE, weight);
     }
 
-    private static Model model(List<Asked> asked, int kind, long[] supply, long amount) {
-        int countMax = asked.stream().mapToInt(Asked::count).max().orElse(0);
-        long all = Math.max(1, asked.stream().mapToLong(Asked::weight).sum());
+    private static Model model(List<Request> requested, int kind, long[] supply, long amount) {
+        int countMax = requested.stream().mapToInt(Request::count).max().orElse(0);
+        long all = Math.max(1, requested.stream().mapToLong(Request::weight).sum());
         long[] useless = new long[WHOLE + 1];
         long[] uselessWholes = new long[countMax + 1];
         long load = 0;
-        for (Asked one : asked) {
-            boolean isWanted = one.kinds().get(kind);
+        for (Request request : requested) {
+            boolean isWanted = request.kinds().get(kind);
             // A single device is useless to a request for several, which is counted by the number of whole devices.
-            int most = one.count() == 1 ? WHOLE : WHOLE - 1;
-            useless[isWanted ? one.thousandths() - 1 : most] += one.weight();
-            if (one.count() > 1) {
-                uselessWholes[isWanted ? one.count() - 1 : countMax] += one.weight();
+            int most = request.count() == 1 ? WHOLE : WHOLE - 1;
+            useless[isWanted ? request.thousandths() - 1 : most] += request.weight();
+            if (request.count() > 1) {
+                uselessWholes[isWanted ? request.count() - 1 : countMax] += request.weight();
             }
-            load += isWanted ? share(one, supply, amount) : 0;
+            load += isWanted ? share(request, supply, amount) : 0;
         }
         accumulateFromEnd(useless);
         accumulateFromEnd(uselessWholes);
@@ -170,15 +171,15 @@ final class DeviceDemand implements DeviceCost {
         }
     }
 
-    /** The demand of {@code one} for each device that it could use, as a multiple of the mean demand. */
-    private static long share(Asked one, long[] supply, long amount) {
+    /** The demand of {@code request} for each device that it could use, as a multiple of the mean demand. */
+    private static long share(Request request, long[] supply, long amount) {
         long all = 0;
         long usable = 0;
         for (int kind = 0; kind < supply.length; kind++) {
             all += supply[kind];
-            usable += one.kinds().get(kind) ? supply[kind] : 0;
+            usable += request.kinds().get(kind) ? supply[kind] : 0;
         }
-        return usable == 0 ? 0 : one.amount() * DEVICE / amount * all / usable;
+        return usable == 0 ? 0 : request.amount() * DEVICE / amount * all / usable;
     }
 
     @Override

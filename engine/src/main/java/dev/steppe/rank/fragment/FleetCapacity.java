@@ -176,8 +176,8 @@ final class FleetCapacity {
     private void count(NodeCapacity capacity, int sign) {
         List<DeviceGroup> groups = capacity.node().equipment().devices();
         for (int i = 0; i < groups.size(); i++) {
-            for (DeviceGroup.Instance one : groups.get(i).instances()) {
-                supply[capacity.devices().kind(i)] += one.healthy() ? sign : 0;
+            for (DeviceGroup.Instance instance : groups.get(i).instances()) {
+                supply[capacity.devices().kind(i)] += instance.healthy() ? sign : 0;
             }
         }
     }

@@ -38,7 +38,7 @@ public final class FragmentTerm {
     private final DeviceCosts costs;
     private final Resources requested;
     private final int coreCount;
-    private final boolean asksDevices;
+    private final boolean requestsDevices;
     private final int deviceThousandths;
     private final boolean
             isSharedByEqualNodes; // whether nodes with equal capacity and equal free amounts have equal values
@@ -53,7 +53,7 @@ public final class FragmentTerm {
         this.requested = requested;
         coreCount = needs.coreCount();
         isSharedByEqualNodes = coreCount == 0 && !needs.isAboutInstances();
-        asksDevices = needs.asksDevices();
+        requestsDevices = needs.requestsDevices();
         deviceThousandths = needs.deviceThousandths();
     }
 
@@ -101,7 +101,7 @@ public final class FragmentTerm {
         if (worth < WORST) {
             return NO_CAPACITY;
         }
-        return asksDevices ? (int) ((Millionths.ONE + bounded(worth)) / 2) : worth;
+        return requestsDevices ? (int) ((Millionths.ONE + bounded(worth)) / 2) : worth;
     }
 
     /** Whether any node limits its number of allocations; this class does not check that limit. */
@@ -134,7 +134,7 @@ public final class FragmentTerm {
      * The term of a node that needs preemption; depends on fullness alone, as it is unknown which devices will be free.
      */
     public int afterPreemption(int fullness) {
-        return asksDevices ? term(fullness / FULLNESS_PARTS) : fullness;
+        return requestsDevices ? term(fullness / FULLNESS_PARTS) : fullness;
     }
 
     private int worth(int ordinal) {
@@ -143,7 +143,7 @@ public final class FragmentTerm {
         if (devices < deviceThousandths) {
             return NO_DEVICES; // the usual case in a full fleet
         }
-        long waste = asksDevices ? costs.on(ordinal) : 0;
+        long waste = requestsDevices ? costs.on(ordinal) : 0;
         if (waste == GroupRequest.TOO_FEW) {
             return NO_DEVICES;
         }
@@ -157,7 +157,7 @@ public final class FragmentTerm {
         waste += deviceDemand.stranded(devices - deviceThousandths, leftCpuMhz, leftMemoryMb)
                 - deviceDemand.stranded(devices, cpuMhz, memoryMb);
         int fullness = free.fullness[ordinal].of(leftCpuMhz, leftMemoryMb);
-        if (asksDevices) {
+        if (requestsDevices) {
             return (int) Math.max(WORST, Math.min(Integer.MAX_VALUE, fullness / FULLNESS_PARTS - waste));
         }
         return waste == 0 ? fullness : (int) (fullness - bounded(STRANDED_TIMES * waste));

@@ -48,11 +48,11 @@ final class NodeCapacity {
         isRead = true;
         held = live;
         for (int i = known; i < live.size(); i++) {
-            Allocation one = live.get(i);
-            Resources amount = one.resources();
+            Allocation allocation = live.get(i);
+            Resources amount = allocation.resources();
             freeCpuMhz -= amount.cpuMhz();
             freeMemoryMb -= amount.memoryMb();
-            devices.take(one);
+            devices.take(allocation);
         }
         return isNew;
     }
@@ -73,10 +73,10 @@ final class NodeCapacity {
      * Compares resources, as an allocation is replaced by another object when it is committed or its client reports.
      */
     @SuppressWarnings("ReferenceEquality") // Most are the same object.
-    private static boolean hasSameResources(Allocation one, Allocation other) {
-        return one == other
-                || (one.resources().equals(other.resources())
-                        && one.held().devices().equals(other.held().devices()));
+    private static boolean hasSameResources(Allocation left, Allocation right) {
+        return left == right
+                || (left.resources().equals(right.resources())
+                        && left.held().devices().equals(right.held().devices()));
     }
 
     Node node() {

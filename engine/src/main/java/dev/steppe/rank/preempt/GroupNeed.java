@@ -55,24 +55,24 @@ final class GroupNeed {
     }
 
     /** Whether it needs ports, cores or devices. */
-    boolean asksForParts() {
+    boolean requestsParts() {
         return !request.isEverywhere();
     }
 
     /** What the node lacks in addition to {@code live}, by measure; 0 or less = enough. */
     long[] lackingOn(Node node, List<Allocation> live) {
-        Resources asked = requested.on(node);
+        Resources demand = requested.on(node);
         long[] lacking = new long[MEASURES];
-        lacking[CPU] = (long) asked.cpuMhz() - node.capacity().cpuMhz();
-        lacking[MEMORY] = (long) asked.memoryMb() - node.capacity().memoryMb();
-        lacking[DISK] = (long) asked.diskMb() - node.capacity().diskMb();
-        for (Allocation one : live) {
-            lacking[CPU] += one.resources().cpuMhz();
-            lacking[MEMORY] += one.resources().memoryMb();
-            lacking[DISK] += one.resources().diskMb();
+        lacking[CPU] = (long) demand.cpuMhz() - node.capacity().cpuMhz();
+        lacking[MEMORY] = (long) demand.memoryMb() - node.capacity().memoryMb();
+        lacking[DISK] = (long) demand.diskMb() - node.capacity().diskMb();
+        for (Allocation allocation : live) {
+            lacking[CPU] += allocation.resources().cpuMhz();
+            lacking[MEMORY] += allocation.resources().memoryMb();
+            lacking[DISK] += allocation.resources().diskMb();
         }
         lacking[SLOTS] = slotsShort(node, live.size());
-        if (asksForParts()) {
+        if (requestsParts()) {
             Occupancy taken = Occupancy.of(node, live, List.of());
             lacking[CORES] = (long) request.coreCount() - freeCores(node, taken);
             lacking[DEVICES] = request.wholeDevicesShort(node, taken);
@@ -89,11 +89,11 @@ final class GroupNeed {
      * any model.
      */
     long[] lackingAtLeast(Node node, int freeCpuMhz, int freeMemoryMb, int freeDiskMb, RankedAllocations live) {
-        Resources asked = requested.on(node);
+        Resources demand = requested.on(node);
         long[] lacking = new long[MEASURES];
-        lacking[CPU] = (long) asked.cpuMhz() - freeCpuMhz;
-        lacking[MEMORY] = (long) asked.memoryMb() - freeMemoryMb;
-        lacking[DISK] = (long) asked.diskMb() - freeDiskMb;
+        lacking[CPU] = (long) demand.cpuMhz() - freeCpuMhz;
+        lacking[MEMORY] = (long) demand.memoryMb() - freeMemoryMb;
+        lacking[DISK] = (long) demand.diskMb() - freeDiskMb;
         lacking[SLOTS] = slotsShort(node, live.count());
         lacking[CORES] = request.coreCount() == 0 ? 0 : request.coreCount() - live.freeCores();
         lacking[DEVICES] = request.wholeDeviceCount() == 0 ? 0 : request.wholeDeviceCount() - live.freeDevices();
@@ -115,13 +115,13 @@ final class GroupNeed {
     }
 
     /** An upper bound for what removing the allocation frees, by measure. */
-    long[] freedBy(Allocation one) {
+    long[] freedBy(Allocation allocation) {
         long[] freed = new long[MEASURES];
         for (int measure = 0; measure < MEASURES; measure++) {
-            freed[measure] = freedBy(one, measure);
+            freed[measure] = freedBy(allocation, measure);
         }
         for (NetworkAsk.Port port : ports) {
-            freed[PORTS] += one.held().ports().stream()
+            freed[PORTS] += allocation.held().ports().stream()
                     .filter(theirs -> theirs.number() == port.staticPort())
                     .count();
         }
@@ -129,15 +129,15 @@ final class GroupNeed {
     }
 
     /** The same for one measure; 0 for ports, as each group needs different ones. */
-    static long freedBy(Allocation one, int measure) {
+    static long freedBy(Allocation allocation, int measure) {
         return switch (measure) {
-            case CPU -> one.resources().cpuMhz();
-            case MEMORY -> one.resources().memoryMb();
-            case DISK -> one.resources().diskMb();
+            case CPU -> allocation.resources().cpuMhz();
+            case MEMORY -> allocation.resources().memoryMb();
+            case DISK -> allocation.resources().diskMb();
             case SLOTS -> 1;
-            case CORES -> one.held().cores().size();
+            case CORES -> allocation.held().cores().size();
             case DEVICES ->
-                one.held().devices().stream()
+                allocation.held().devices().stream()
                         .mapToInt(device -> device.instances().size())
                         .sum();
             default -> 0;
@@ -154,7 +154,7 @@ final class GroupNeed {
      * {@code shuttingDown}.
      */
     boolean hasParts(Node node, List<Allocation> staying, List<Allocation> shuttingDown) {
-        return !asksForParts()
+        return !requestsParts()
                 || request.on(node, Occupancy.of(node, staying, shuttingDown), 0) instanceof NodeOffer.Given;
     }
 

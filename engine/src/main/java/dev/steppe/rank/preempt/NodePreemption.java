@@ -67,7 +67,7 @@ final class NodePreemption {
             add(need.freedBy(candidates.get(fewest).allocation()), -1, left);
             fewest++;
         }
-        if (!need.asksForParts() || hasParts(candidates.subList(0, fewest))) {
+        if (!need.requestsParts() || hasParts(candidates.subList(0, fewest))) {
             return fewest;
         }
         int most = candidates.size();
@@ -90,9 +90,10 @@ final class NodePreemption {
             return need.hasParts(node, live, shuttingDown);
         }
         Set<AllocationId> ids = new HashSet<>(); // never iterated
-        gone.forEach(one -> ids.add(one.id()));
-        List<Allocation> staying =
-                live.stream().filter(one -> !ids.contains(one.id())).toList();
+        gone.forEach(victim -> ids.add(victim.id()));
+        List<Allocation> staying = live.stream()
+                .filter(allocation -> !ids.contains(allocation.id()))
+                .toList();
         return need.hasParts(node, staying, shuttingDown);
     }
 
@@ -127,7 +128,7 @@ final class NodePreemption {
 
     private void readOptions(int highest) {
         options = candidates.stream()
-                .filter(one -> one.priority() <= highest && helps(one))
+                .filter(victim -> victim.priority() <= highest && helps(victim))
                 .sorted(Victim.SMALLEST)
                 .toArray(Victim[]::new);
         freed = new long[options.length][];
@@ -141,11 +142,11 @@ final class NodePreemption {
         }
     }
 
-    private boolean helps(Victim one) {
-        if (need.asksForParts() && !one.allocation().held().isNone()) {
+    private boolean helps(Victim victim) {
+        if (need.requestsParts() && !victim.allocation().held().isNone()) {
             return true;
         }
-        long[] itsOwn = need.freedBy(one.allocation());
+        long[] itsOwn = need.freedBy(victim.allocation());
         for (int i = 0; i < itsOwn.length; i++) {
             if (lacking[i] > 0 && itsOwn[i] > 0) {
                 return true;
@@ -175,7 +176,7 @@ final class NodePreemption {
     }
 
     private boolean hasPartsWithout(List<Integer> gone) {
-        return !need.asksForParts()
+        return !need.requestsParts()
                 || hasParts(gone.stream().map(i -> options[i]).toList());
     }
 
@@ -189,7 +190,7 @@ final class NodePreemption {
      */
     private void pick(int count, int from, int taken, long amount, long[] left) {
         if (taken == count) {
-            stepCount += need.asksForParts() ? STEPS_OF_PARTS : 0;
+            stepCount += need.requestsParts() ? STEPS_OF_PARTS : 0;
             int[] found = Arrays.copyOf(picked, count);
             if (hasPartsWithout(Arrays.stream(found).boxed().toList())) {
                 best = found;

@@ -48,9 +48,9 @@ final class Preemption {
      */
     NodePreemption of(Node node, List<Allocation> live, List<Allocation> shuttingDown, GroupNeed need) {
         List<Victim> candidates = new ArrayList<>(live.size());
-        for (Allocation one : live) {
-            if (!one.slot().job().equals(job) && priority - neighbours.priority(one) >= PRIORITY_GAP) {
-                candidates.add(Victim.of(one, neighbours));
+        for (Allocation allocation : live) {
+            if (!allocation.slot().job().equals(job) && priority - neighbours.priority(allocation) >= PRIORITY_GAP) {
+                candidates.add(Victim.of(allocation, neighbours));
             }
         }
         candidates.sort(Victim.LEAST_IMPORTANT);

@@ -17,7 +17,7 @@ final class RankedAllocations {
 
     private final Node node;
     private final Allocation[] live; // in the order of the view
-    private final boolean isLasting;
+    private final boolean isLongRunning;
     private final int[] priorities;
     private final long[] amounts;
     private final boolean[] holdParts;
@@ -28,9 +28,9 @@ final class RankedAllocations {
     RankedAllocations(Node node, List<Allocation> live, ProposedNeighbours neighbours) {
         this.node = node;
         this.live = live.toArray(new Allocation[0]);
-        isLasting = live.stream().allMatch(neighbours::isVersionKept);
+        isLongRunning = live.stream().allMatch(neighbours::isVersionKept);
         List<Victim> ranked = live.stream()
-                .map(one -> Victim.of(one, neighbours))
+                .map(allocation -> Victim.of(allocation, neighbours))
                 .sorted(Victim.LEAST_IMPORTANT)
                 .toList();
         priorities = ranked.stream().mapToInt(Victim::priority).toArray();
@@ -38,10 +38,10 @@ final class RankedAllocations {
         holdParts = new boolean[priorities.length];
         freed = new long[MEASURES][priorities.length];
         for (int i = 0; i < priorities.length; i++) {
-            Allocation one = ranked.get(i).allocation();
-            holdParts[i] = !one.held().isNone();
+            Allocation allocation = ranked.get(i).allocation();
+            holdParts[i] = !allocation.held().isNone();
             for (int measure = 0; measure < MEASURES; measure++) {
-                freed[measure][i] = GroupNeed.freedBy(one, measure);
+                freed[measure][i] = GroupNeed.freedBy(allocation, measure);
             }
         }
         boolean hasParts = !node.equipment().devices().isEmpty()
@@ -54,7 +54,7 @@ final class RankedAllocations {
     /** Whether it is still valid; an allocation whose version was deleted may have another priority now. */
     @SuppressWarnings("ReferenceEquality") // A node that was registered again is another object.
     boolean isValidFor(StateView view, int nodeOrdinal, Node now) {
-        return isLasting && node == now && view.areLiveOn(nodeOrdinal, live);
+        return isLongRunning && node == now && view.areLiveOn(nodeOrdinal, live);
     }
 
     /** Unreserved cores. */

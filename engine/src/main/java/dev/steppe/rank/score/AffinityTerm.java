@@ -32,13 +32,16 @@ public final class AffinityTerm {
         if (all.isEmpty()) {
             return null;
         }
-        List<Predicate<Node>> conditions =
-                all.stream().map(one -> reader.condition(one.condition())).toList();
+        List<Predicate<Node>> conditions = all.stream()
+                .map(affinity -> reader.condition(affinity.condition()))
+                .toList();
         boolean isShared = all.stream()
-                .allMatch(one -> NodeValueCache.isShared(one.condition().left())
-                        && NodeValueCache.isShared(one.condition().right()));
-        long weights =
-                all.stream().mapToLong(one -> Math.abs((long) one.weight())).sum();
+                .allMatch(
+                        affinity -> NodeValueCache.isShared(affinity.condition().left())
+                                && NodeValueCache.isShared(affinity.condition().right()));
+        long weights = all.stream()
+                .mapToLong(affinity -> Math.abs((long) affinity.weight()))
+                .sum();
         return new AffinityTerm(new NodeValueCache(view, isShared, node -> {
             long held = 0;
             for (int i = 0; i < all.size(); i++) {

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The free thousandths of each device of one node, from which devices are chosen; see {@code engine/docs/reference/capacity.md},
- * Devices. Unhealthy devices have nothing free. One owner.
+ * The free thousandths of each device of one node, from which devices are chosen; see
+ * {@code engine/docs/reference/capacity.md}, Devices. Unhealthy devices have nothing free. One owner.
  */
 public final class DeviceCapacity {
     /** A whole device. */
@@ -49,8 +49,9 @@ public final class DeviceCapacity {
             DeviceGroup group = groups.get(i);
             String id = group.id();
             for (int k = 0; k < capacity.free[i].length; k++) {
-                DeviceGroup.Instance one = group.instances().get(k);
-                capacity.set(i, k, one.healthy() ? Math.max(0, WHOLE - taken.takenThousandths(id, one.id())) : 0);
+                DeviceGroup.Instance instance = group.instances().get(k);
+                capacity.set(
+                        i, k, instance.healthy() ? Math.max(0, WHOLE - taken.takenThousandths(id, instance.id())) : 0);
             }
         }
         return capacity;
@@ -92,16 +93,16 @@ public final class DeviceCapacity {
 
     private int groupOf(String id) {
         for (int i = 0; i < groups.size(); i++) {
-            DeviceGroup one = groups.get(i);
+            DeviceGroup group = groups.get(i);
             // Compares vendor/type/name without concatenating them.
             if (id.length()
-                            == one.vendor().length()
-                                    + one.type().length()
-                                    + one.name().length()
+                            == group.vendor().length()
+                                    + group.type().length()
+                                    + group.name().length()
                                     + 2
-                    && id.endsWith(one.name())
-                    && id.startsWith(one.vendor())
-                    && id.startsWith(one.type(), one.vendor().length() + 1)) {
+                    && id.endsWith(group.name())
+                    && id.startsWith(group.vendor())
+                    && id.startsWith(group.type(), group.vendor().length() + 1)) {
                 return i;
             }
         }

@@ -15,7 +15,7 @@ final class DeviceRequest implements DeviceAssigner.Request {
 
     private final String task;
     private final DeviceAsk ask;
-    private final Predicate<DeviceGroup> isAsked;
+    private final Predicate<DeviceGroup> isRequested;
     private final Predicate<DeviceGroup.Instance> isAllowed;
     private final boolean isAboutInstances;
     private final List<Predicate<DeviceGroup>> conditions;
@@ -23,14 +23,14 @@ final class DeviceRequest implements DeviceAssigner.Request {
     private DeviceCapacity capacity = DeviceCapacity.NOTHING;
 
     /** Requested by {@code task}. */
-    DeviceRequest(String task, DeviceAsk ask, NodeReader reader) {
+    DeviceRequest(String task, DeviceAsk request, NodeReader reader) {
         this.task = task;
-        this.ask = ask;
-        isAsked = reader.devices(ask);
-        isAllowed = reader.instances(ask);
-        isAboutInstances = ask.constraints().stream().anyMatch(DeviceRequest::isAboutInstances);
-        conditions = ask.affinities().stream()
-                .map(one -> reader.deviceCondition(one.condition()))
+        this.ask = request;
+        isRequested = reader.devices(request);
+        isAllowed = reader.instances(request);
+        isAboutInstances = request.constraints().stream().anyMatch(DeviceRequest::isAboutInstances);
+        conditions = request.affinities().stream()
+                .map(affinity -> reader.deviceCondition(affinity.condition()))
                 .toList();
     }
 
@@ -60,12 +60,14 @@ final class DeviceRequest implements DeviceAssigner.Request {
 
     /** Whether devices of {@code group} match the request. */
     boolean couldUse(DeviceGroup group) {
-        return isAsked.test(group);
+        return isRequested.test(group);
     }
 
     /** Sum of the absolute weights of its affinities. */
     int weights() {
-        return ask.affinities().stream().mapToInt(one -> Math.abs(one.weight())).sum();
+        return ask.affinities().stream()
+                .mapToInt(affinity -> Math.abs(affinity.weight()))
+                .sum();
     }
 
     @Override
@@ -106,7 +108,7 @@ final class DeviceRequest implements DeviceAssigner.Request {
     }
 
     private int weightOf(DeviceGroup devices) {
-        if (!isAsked.test(devices)) {
+        if (!isRequested.test(devices)) {
             return DeviceAssigner.NO_MATCH;
         }
         int sum = 0;

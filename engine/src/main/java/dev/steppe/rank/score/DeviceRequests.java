@@ -24,17 +24,17 @@ final class DeviceRequests {
     DeviceRequests(TaskGroup group, boolean mayMix, NodeReader reader) {
         this.mayMix = mayMix;
         for (Task task : group.tasks()) {
-            for (DeviceAsk ask : task.needs().devices()) {
-                requests.add(new DeviceRequest(task.name(), ask, reader));
+            for (DeviceAsk request : task.needs().devices()) {
+                requests.add(new DeviceRequest(task.name(), request, reader));
             }
         }
         thousandths = requests.stream().mapToInt(DeviceRequest::allThousandths).sum();
         weights = requests.stream().mapToInt(DeviceRequest::weights).sum();
         wholeCount = requests.stream()
-                .filter(one -> one.thousandths() == DeviceAssigner.WHOLE)
+                .filter(request -> request.thousandths() == DeviceAssigner.WHOLE)
                 .mapToInt(DeviceRequest::deviceCount)
                 .sum();
-        isWholesOnly = requests.stream().allMatch(one -> one.thousandths() == DeviceAssigner.WHOLE);
+        isWholesOnly = requests.stream().allMatch(request -> request.thousandths() == DeviceAssigner.WHOLE);
         isAboutInstances = requests.stream().anyMatch(DeviceRequest::isAboutInstances);
     }
 
@@ -73,7 +73,7 @@ final class DeviceRequests {
         int count = wholeCount;
         for (int group = 0; count > 0 && group < capacity.groupCount(); group++) {
             DeviceGroup devices = capacity.group(group);
-            boolean isOfUse = requests.stream().anyMatch(one -> one.couldUse(devices));
+            boolean isOfUse = requests.stream().anyMatch(request -> request.couldUse(devices));
             count -= isOfUse ? capacity.wholeCount(group) : 0;
         }
         return Math.max(0, count);
@@ -81,7 +81,7 @@ final class DeviceRequests {
 
     /** Whether every request could use devices of {@code group}. */
     boolean couldUse(DeviceGroup group) {
-        return requests.stream().allMatch(one -> one.couldUse(group));
+        return requests.stream().allMatch(request -> request.couldUse(group));
     }
 
     /** Whether the free devices can meet all requests, if any. Does not take them. */

@@ -49,7 +49,7 @@ public final class GroupRequest {
                 .mapToInt(task -> task.needs().coreCount())
                 .sum();
         memoryMaxMb = rules.isOversubscribed() ? MemoryMax.of(group) : 0;
-        isEverywhere = network.ports().isEmpty() && coreCount == 0 && !asksDevices();
+        isEverywhere = network.ports().isEmpty() && coreCount == 0 && !requestsDevices();
         everywhere = new NodeOffer.Given(new Held(List.of(), List.of(), List.of(), memoryMaxMb), 0);
     }
 
@@ -64,8 +64,8 @@ public final class GroupRequest {
     }
 
     /** Whether it needs cores or devices, which only some nodes have. */
-    public boolean asksForParts() {
-        return coreCount > 0 || asksDevices();
+    public boolean requestsParts() {
+        return coreCount > 0 || requestsDevices();
     }
 
     /** Reserved cores of all tasks; their CPU is added to the resources that the group requests. */
@@ -90,7 +90,7 @@ public final class GroupRequest {
         if (missing != null) {
             return new NodeOffer.Missing("network: " + missing);
         }
-        DeviceCapacity capacity = asksDevices() ? DeviceCapacity.of(node, taken) : DeviceCapacity.NOTHING;
+        DeviceCapacity capacity = requestsDevices() ? DeviceCapacity.of(node, taken) : DeviceCapacity.NOTHING;
         if (!devices.find(capacity)) {
             return MISSING_DEVICES;
         }
@@ -120,7 +120,7 @@ public final class GroupRequest {
      * fractions are requested.
      */
     public int wholeDevicesShort(Node node, Occupancy taken) {
-        return asksDevices() ? devices.wholesShort(DeviceCapacity.of(node, taken)) : 0;
+        return requestsDevices() ? devices.wholesShort(DeviceCapacity.of(node, taken)) : 0;
     }
 
     /** The number of whole devices that it needs. */
@@ -157,12 +157,12 @@ public final class GroupRequest {
     }
 
     /** Whether every device request is for whole devices. */
-    public boolean asksWholesOnly() {
+    public boolean requestsWholesOnly() {
         return devices.isWholesOnly();
     }
 
     /** Whether any task needs a device. */
-    public boolean asksDevices() {
+    public boolean requestsDevices() {
         return devices.count() > 0;
     }
 

@@ -6,13 +6,16 @@ import dev.steppe.model.node.NodeNetwork;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The addresses of a node on which a port may be assigned; see {@code engine/docs/reference/capacity.md}, Ports. Stateless. */
+/**
+ * The addresses of a node on which a port may be assigned; see {@code engine/docs/reference/capacity.md}, Ports.
+ * Stateless.
+ */
 public final class HostAddresses {
     private HostAddresses() {}
 
     /** The addresses with the requested alias, in the node's order. */
-    public static List<String> of(NetworkAsk.Port ask, Node node, NodeReader reader) {
-        String alias = alias(ask, node, reader);
+    public static List<String> of(NetworkAsk.Port request, Node node, NodeReader reader) {
+        String alias = alias(request, node, reader);
         List<String> addresses = new ArrayList<>();
         for (NodeNetwork network : node.equipment().networks()) {
             for (NodeNetwork.Address address : network.addresses()) {
@@ -25,11 +28,11 @@ public final class HostAddresses {
     }
 
     /** The requested alias, with node attributes resolved. */
-    static String alias(NetworkAsk.Port ask, Node node, NodeReader reader) {
-        if (ask.hostNetwork().isEmpty()) {
+    static String alias(NetworkAsk.Port request, Node node, NodeReader reader) {
+        if (request.hostNetwork().isEmpty()) {
             return NodeNetwork.DEFAULT_ALIAS;
         }
-        String alias = reader.target(ask.hostNetwork()).on(node);
-        return alias == null ? ask.hostNetwork() : alias;
+        String alias = reader.target(request.hostNetwork()).on(node);
+        return alias == null ? request.hostNetwork() : alias;
     }
 }

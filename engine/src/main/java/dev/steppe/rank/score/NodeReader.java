@@ -27,10 +27,10 @@ public interface NodeReader {
     }
 
     /** Whether devices match the request, by name and by constraints. */
-    Predicate<DeviceGroup> devices(DeviceAsk ask);
+    Predicate<DeviceGroup> devices(DeviceAsk request);
 
     /** Whether an instance of matching devices may be assigned, as constraints may refer to single instances. */
-    default Predicate<DeviceGroup.Instance> instances(DeviceAsk ask) {
+    default Predicate<DeviceGroup.Instance> instances(DeviceAsk request) {
         return DeviceGroup.Instance::healthy;
     }
 

@@ -35,10 +35,10 @@ final class NodeValueCache {
     int on(int ordinal, int nodeClass) {
         int key = isShared ? nodeClass : ordinal;
         int before = key < known.length ? known[key] : UNKNOWN;
-        return before == UNKNOWN ? ask(ordinal, key) : before;
+        return before == UNKNOWN ? evaluate(ordinal, key) : before;
     }
 
-    private int ask(int ordinal, int key) {
+    private int evaluate(int ordinal, int key) {
         if (key >= known.length) {
             int from = known.length;
             known = Arrays.copyOf(known, Math.max(64, Math.max(key + 1, from * 2)));
@@ -49,8 +49,8 @@ final class NodeValueCache {
     }
 
     /**
-     * Whether all nodes of one class have the same value for {@code target}; see {@code engine/docs/operate/nodes.md}, Computed
-     * class.
+     * Whether all nodes of one class have the same value for {@code target}; see {@code engine/docs/operate/nodes.md},
+     * Computed class.
      */
     static boolean isShared(String target) {
         if (!target.startsWith("${")) {

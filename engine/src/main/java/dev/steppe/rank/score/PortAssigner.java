@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns host ports of one node to one allocation; see {@code engine/docs/reference/capacity.md}, Ports. A static port gets the
- * first address of its alias where it is free; a dynamic port gets the first free number from a start given by the
- * seed, wrapping around the inclusive range, so that a single free port is found.
+ * Assigns host ports of one node to one allocation; see {@code engine/docs/reference/capacity.md}, Ports. A static port
+ * gets the first address of its alias where it is free; a dynamic port gets the first free number from a start given by
+ * the seed, wrapping around the inclusive range, so that a single free port is found.
  */
 final class PortAssigner {
     private static final int SAME_AS_HOST = -1;
@@ -28,19 +28,20 @@ final class PortAssigner {
 
     /** Assigns a port for each request and adds it to {@code into}; returns what is missing, or null. */
     @Nullable
-    String pick(List<NetworkAsk.Port> asks, int seed, List<Held.Port> into) {
-        for (NetworkAsk.Port ask : asks) {
-            if (ask.staticPort() < 0 || ask.staticPort() > Occupancy.PORT_MAX) {
-                return "invalid port " + ask.label() + "=" + ask.staticPort();
+    String pick(List<NetworkAsk.Port> requests, int seed, List<Held.Port> into) {
+        for (NetworkAsk.Port request : requests) {
+            if (request.staticPort() < 0 || request.staticPort() > Occupancy.PORT_MAX) {
+                return "invalid port " + request.label() + "=" + request.staticPort();
             }
-            List<String> addresses = HostAddresses.of(ask, node, reader);
+            List<String> addresses = HostAddresses.of(request, node, reader);
             if (addresses.isEmpty()) {
-                return "no address called " + HostAddresses.alias(ask, node, reader);
+                return "no address called " + HostAddresses.alias(request, node, reader);
             }
-            Held.Port port = ask.isStatic() ? staticPort(ask, addresses) : dynamicPort(ask, addresses, seed, into);
+            Held.Port port =
+                    request.isStatic() ? staticPort(request, addresses) : dynamicPort(request, addresses, seed, into);
             if (port == null) {
-                return ask.isStatic()
-                        ? "reserved port collision " + ask.label() + "=" + ask.staticPort()
+                return request.isStatic()
+                        ? "reserved port collision " + request.label() + "=" + request.staticPort()
                         : "no free dynamic port";
             }
             into.add(port);
@@ -49,17 +50,17 @@ final class PortAssigner {
         return null;
     }
 
-    private Held.@Nullable Port staticPort(NetworkAsk.Port ask, List<String> addresses) {
+    private Held.@Nullable Port staticPort(NetworkAsk.Port request, List<String> addresses) {
         for (String address : addresses) {
-            if (taken.isPortFree(address, ask.staticPort(), ask.ignoreCollision())) {
-                return held(ask, ask.staticPort(), address);
+            if (taken.isPortFree(address, request.staticPort(), request.ignoreCollision())) {
+                return held(request, request.staticPort(), address);
             }
         }
         return null;
     }
 
     private Held.@Nullable Port dynamicPort(
-            NetworkAsk.Port ask, List<String> addresses, int seed, List<Held.Port> own) {
+            NetworkAsk.Port request, List<String> addresses, int seed, List<Held.Port> own) {
         Equipment.Ports ports = node.equipment().ports();
         int first = Math.max(1, ports.dynamicMin());
         int last = Math.min(Occupancy.PORT_MAX, ports.dynamicMax());
@@ -71,7 +72,7 @@ final class PortAssigner {
             int number = freePort(address, start, last, own);
             number = number == Occupancy.NO_PORT ? freePort(address, first, start - 1, own) : number;
             if (number != Occupancy.NO_PORT) {
-                return held(ask, number, address);
+                return held(request, number, address);
             }
         }
         return null;
@@ -90,8 +91,8 @@ final class PortAssigner {
         return own.stream().anyMatch(port -> port.number() == number);
     }
 
-    private static Held.Port held(NetworkAsk.Port ask, int number, String address) {
-        int to = ask.to() == SAME_AS_HOST ? number : ask.to();
-        return new Held.Port(ask.label(), number, to, address, ask.ignoreCollision());
+    private static Held.Port held(NetworkAsk.Port request, int number, String address) {
+        int to = request.to() == SAME_AS_HOST ? number : request.to();
+        return new Held.Port(request.label(), number, to, address, request.ignoreCollision());
     }
 }

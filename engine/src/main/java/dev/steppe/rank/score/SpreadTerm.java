@@ -31,11 +31,11 @@ public final class SpreadTerm {
         }
         // If job and group spread over the same attribute, the job's spread applies.
         Map<String, Spread> byAttribute = new LinkedHashMap<>();
-        group.preferences().spreads().forEach(one -> byAttribute.put(one.attribute(), one));
-        job.preferences().spreads().forEach(one -> byAttribute.put(one.attribute(), one));
+        group.preferences().spreads().forEach(spread -> byAttribute.put(spread.attribute(), spread));
+        job.preferences().spreads().forEach(spread -> byAttribute.put(spread.attribute(), spread));
         int weights = byAttribute.values().stream().mapToInt(Spread::weight).sum();
         return new SpreadTerm(byAttribute.values().stream()
-                .map(one -> new SpreadValues(one, Math.max(1, weights), group.count(), reader, view))
+                .map(spread -> new SpreadValues(spread, Math.max(1, weights), group.count(), reader, view))
                 .toArray(SpreadValues[]::new));
     }
 
@@ -47,7 +47,7 @@ public final class SpreadTerm {
     /** The node's values of the spread attributes, as numbers; nodes with equal numbers have equal terms. */
     public List<Integer> valuesOn(int ordinal, int nodeClass) {
         return Arrays.stream(spreads)
-                .map(one -> one.valueOn(ordinal, nodeClass))
+                .map(values -> values.valueOn(ordinal, nodeClass))
                 .toList();
     }
 
@@ -76,8 +76,8 @@ public final class SpreadTerm {
     }
 
     private void change(int ordinal, int nodeClass, int met, int live) {
-        for (SpreadValues one : spreads) {
-            one.change(ordinal, nodeClass, met, live);
+        for (SpreadValues values : spreads) {
+            values.change(ordinal, nodeClass, met, live);
         }
     }
 
@@ -87,8 +87,8 @@ public final class SpreadTerm {
      */
     public int on(int ordinal, int nodeClass) {
         long sum = 0;
-        for (SpreadValues one : spreads) {
-            sum += one.on(ordinal, nodeClass);
+        for (SpreadValues values : spreads) {
+            sum += values.on(ordinal, nodeClass);
         }
         return Millionths.clamp(sum);
     }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param stopped whether the job was stopped
  * @param regions the region list of the current version, in order; empty if it has none
  * @param deployment the rollout's deployment there, or in a probe the newest one of any rollout; null if there is none
- * @param level of the region's rules ({@link dev.steppe.model.config.ApplyRule}); 0 for a region of the first release
+ * @param level of the region's rules ({@link dev.steppe.model.config.ApplyRule}); 0 for a region that runs release
+ *     e3bee49
  */
 public record RegionView(
         String region,
@@ -41,7 +42,7 @@ public record RegionView(
         regions = List.copyOf(regions);
     }
 
-    /** A view of a region of the first release. */
+    /** A view of a region at level 0. */
     public RegionView(
             String region,
             long index,

@@ -41,7 +41,7 @@ public sealed interface RolloutEvent {
     }
 
     /**
-     * An operator asks about the rollout of a job, or wants to steer it in all of its regions; requires exactly one
+     * An operator queries the rollout of a job, or wants to steer it in all of its regions; requires exactly one
      * {@link RolloutIntent.Report}. Only for watchers of SPI version 1 and up.
      *
      * @param ticket unique within the term
@@ -68,7 +68,7 @@ public sealed interface RolloutEvent {
     /** A rollout of this job changed in another region: a hint to look, without content. */
     record PeerChanged(String region, JobKey job) implements RolloutEvent {}
 
-    /** The answer to a {@link RolloutIntent.Look}, with regions in the requested order. */
+    /** The response to a {@link RolloutIntent.Look}, with regions in the requested order. */
     record Looked(long requestId, List<Seen> seen) implements RolloutEvent {
         /** Takes an ordered copy. */
         public Looked {
@@ -80,10 +80,10 @@ public sealed interface RolloutEvent {
     }
 
     /**
-     * The answer to a {@link RolloutIntent.Stage} or {@link RolloutIntent.Move}.
+     * The response to a {@link RolloutIntent.Stage} or {@link RolloutIntent.Move}.
      *
      * @param view the state of the region afterwards; null if UNKNOWN
-     * @param detail why it was refused; one sentence, else empty
+     * @param detail why it was refused; a message, else empty
      */
     record Answered(
             long requestId,

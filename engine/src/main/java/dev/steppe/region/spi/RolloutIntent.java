@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * like those to other regions.
  */
 public sealed interface RolloutIntent {
-    /** Returned in the answer. */
+    /** Returned in the response. */
     long requestId();
 
     /**
@@ -61,17 +61,17 @@ public sealed interface RolloutIntent {
     record RefreshStall(long requestId, String rolloutId, JobKey job) implements RolloutIntent {}
 
     /**
-     * The answer to a submission ({@link RolloutEvent.Submitted}); {@code requestId} is its ticket.
+     * The response to a submission ({@link RolloutEvent.Submitted}); {@code requestId} is its ticket.
      *
-     * @param refusal empty if the version is registered everywhere and started; else one sentence
+     * @param refusal empty if the version is registered everywhere and started; else a message
      * @param rolloutId empty if refused, or if the submission changed nothing
      */
     record Reply(long requestId, String refusal, String rolloutId, long version) implements RolloutIntent {}
 
     /**
-     * The answer to an operator's command ({@link RolloutEvent.Commanded}); {@code requestId} is its ticket.
+     * The response to an operator's command ({@link RolloutEvent.Commanded}); {@code requestId} is its ticket.
      *
-     * @param refusal what was not done, one sentence; empty if all was
+     * @param refusal what was not done, a message; empty if all was
      * @param report the rollout afterwards; null if there is none
      */
     record Report(long requestId, String refusal, @Nullable RolloutReport report) implements RolloutIntent {}

@@ -31,7 +31,7 @@ public interface ServerWatch extends EntryWatch {
     default void reached(Station station, JobKey job) {}
 
     /** The outcome of a plan of {@code job}; called before the planner receives it. */
-    default void answered(JobKey job, PlanAnswer answer) {}
+    default void answered(JobKey job, PlanAnswer response) {}
 
     /** Member {@code memberId} has applied every entry up to {@code index}; called before the view is published. */
     default void applied(int memberId, long index) {}

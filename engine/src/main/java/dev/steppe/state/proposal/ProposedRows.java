@@ -40,10 +40,10 @@ public interface ProposedRows {
             return all;
         }
         List<Allocation> holders = new ArrayList<>(all);
-        for (Allocation one : view.liveAllocationsOn(nodeOrdinal)) {
-            if (isStopped.test(one.id())) {
-                holders.removeIf(
-                        each -> each.id().equals(one.previous()) || one.held().sharesPartWith(each.held()));
+        for (Allocation allocation : view.liveAllocationsOn(nodeOrdinal)) {
+            if (isStopped.test(allocation.id())) {
+                holders.removeIf(each -> each.id().equals(allocation.previous())
+                        || allocation.held().sharesPartWith(each.held()));
             }
         }
         return holders;

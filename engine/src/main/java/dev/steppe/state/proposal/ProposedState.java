@@ -76,9 +76,10 @@ public final class ProposedState implements ProposedRows {
     }
 
     private void countStopped(AllocationId id, int more) {
-        Allocation one = view.allocation(id);
-        if (one != null) {
-            stoppedCounts.merge(new Kind(one.slot().job(), one.slot().group()), more, Integer::sum);
+        Allocation allocation = view.allocation(id);
+        if (allocation != null) {
+            stoppedCounts.merge(
+                    new Kind(allocation.slot().job(), allocation.slot().group()), more, Integer::sum);
         }
     }
 
@@ -123,8 +124,8 @@ public final class ProposedState implements ProposedRows {
 
     private int stoppedCountOn(int nodeOrdinal) {
         int count = 0;
-        for (Allocation one : view.liveAllocationsOn(nodeOrdinal)) {
-            count += stopped.contains(one.id()) ? 1 : 0;
+        for (Allocation allocation : view.liveAllocationsOn(nodeOrdinal)) {
+            count += stopped.contains(allocation.id()) ? 1 : 0;
         }
         return count;
     }
@@ -132,9 +133,9 @@ public final class ProposedState implements ProposedRows {
     @Override
     public List<Allocation> liveOn(int nodeOrdinal) {
         List<Allocation> live = new ArrayList<>();
-        for (Allocation one : view.liveAllocationsOn(nodeOrdinal)) {
-            if (!stopped.contains(one.id())) {
-                live.add(one);
+        for (Allocation allocation : view.liveAllocationsOn(nodeOrdinal)) {
+            if (!stopped.contains(allocation.id())) {
+                live.add(allocation);
             }
         }
         placed.addOn(nodeOrdinal, live);
@@ -144,9 +145,9 @@ public final class ProposedState implements ProposedRows {
     @Override
     public List<Allocation> liveOf(JobKey job) {
         List<Allocation> live = new ArrayList<>();
-        for (Allocation one : view.allocationsOfJob(job)) {
-            if (!one.isTerminal() && !stopped.contains(one.id())) {
-                live.add(one);
+        for (Allocation allocation : view.allocationsOfJob(job)) {
+            if (!allocation.isTerminal() && !stopped.contains(allocation.id())) {
+                live.add(allocation);
             }
         }
         placed.addOf(job, live);

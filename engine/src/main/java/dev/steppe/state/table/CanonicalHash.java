@@ -10,13 +10,13 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first 64 bits of the SHA-256 of members in a fixed order, each prefixed with its length: equal members have equal
+ * The first 64 bits of the SHA-256 of fields in a fixed order, each prefixed with its length: equal fields have equal
  * hashes on every server, JDK and release. Used once.
  */
 public final class CanonicalHash {
     private final MessageDigest digest;
 
-    /** @param kind type of the hashed object: equal members of different kinds have different hashes */
+    /** @param kind type of the hashed object: equal fields of different kinds have different hashes */
     public CanonicalHash(String kind) {
         try {
             digest = MessageDigest.getInstance("SHA-256");
@@ -58,7 +58,7 @@ public final class CanonicalHash {
         return this;
     }
 
-    /** The hash of all members added. */
+    /** The hash of all fields added. */
     public long value() {
         return ByteBuffer.wrap(digest.digest()).getLong();
     }

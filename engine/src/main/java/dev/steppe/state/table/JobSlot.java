@@ -81,8 +81,8 @@ public record JobSlot(
 
     /**
      * The versions of the current incarnation that are kept even if no allocation runs them
-     * ({@code engine/docs/jobs/jobs.md#versions}): tagged versions and the newest untagged ones; if none of those is stable,
-     * the newest stable version replaces the last of them.
+     * ({@code engine/docs/jobs/jobs.md#versions}): tagged versions and the newest untagged ones; if none of those is
+     * stable, the newest stable version replaces the last of them.
      */
     public List<JobVersion> history() {
         JobVersion stable = stable();
@@ -120,7 +120,7 @@ public record JobSlot(
         }
         rows.add(0, row);
         List<JobVersion> kept = withAll(rows, staged).history();
-        rows.removeIf(one -> !kept.contains(one) && !isNeeded.test(one));
+        rows.removeIf(version -> !kept.contains(version) && !isNeeded.test(version));
         return withAll(rows, staged);
     }
 

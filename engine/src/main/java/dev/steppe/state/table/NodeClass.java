@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The computed class of a node ({@code engine/docs/operate/nodes.md#computed-class}): nodes with equal datacenter, node class,
- * pool, attributes, meta (without {@code unique.} keys) and device models have the same class. Classes are numbered in
- * order of appearance; a class without nodes keeps its number.
+ * The computed class of a node ({@code engine/docs/operate/nodes.md#computed-class}): nodes with equal datacenter, node
+ * class, pool, attributes, meta (without {@code unique.} keys) and device models have the same class. Classes are
+ * numbered in order of appearance; a class without nodes keeps its number.
  *
  * @param name {@code v1:} and 16 hexadecimal digits of a hash of the shared properties
  */
@@ -33,13 +33,13 @@ public record NodeClass(String name) {
     }
 
     /** Whether two nodes agree in everything that the class depends on, so that it need not be computed again. */
-    static boolean areAlike(Node one, Node other) {
-        return one.datacenter().equals(other.datacenter())
-                && one.nodeClass().equals(other.nodeClass())
-                && one.nodePool().equals(other.nodePool())
-                && one.attributes().equals(other.attributes())
-                && one.meta().equals(other.meta())
-                && one.equipment().devices().equals(other.equipment().devices());
+    static boolean areAlike(Node left, Node right) {
+        return left.datacenter().equals(right.datacenter())
+                && left.nodeClass().equals(right.nodeClass())
+                && left.nodePool().equals(right.nodePool())
+                && left.attributes().equals(right.attributes())
+                && left.meta().equals(right.meta())
+                && left.equipment().devices().equals(right.equipment().devices());
     }
 
     private static SortedMap<String, String> shared(SortedMap<String, String> map) {

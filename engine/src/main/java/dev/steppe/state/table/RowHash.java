@@ -17,9 +17,9 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 
 /**
- * Computes 64-bit hashes of rows from their members, equal in every process
- * ({@code engine/docs/internals/invariants.md#determinism}): no identity hashes, no hash order. {@code codec} lists the members
- * and their order; the specification of a job enters by its own hash.
+ * Computes 64-bit hashes of rows from their fields, equal in every process
+ * ({@code engine/docs/internals/invariants.md#determinism}): no identity hashes, no hash order. {@code codec} lists the
+ * fields and their order; the specification of a job enters by its own hash.
  */
 public final class RowHash implements ValueWriter {
     // Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators (2014), the finaliser of SplitMix64.
@@ -57,8 +57,8 @@ public final class RowHash implements ValueWriter {
         }
         RowHash row = new RowHash(2).value(BasicCodecs.JOB_KEY, slot.key());
         RolloutCodecs.STAGED.putOptional(slot.staged(), row);
-        for (StagedSpec one = slot.staged(); one != null && one.covered() != null; one = one.covered()) {
-            row.value(RolloutCodecs.STAGED, one.covered());
+        for (StagedSpec staged = slot.staged(); staged != null && staged.covered() != null; staged = staged.covered()) {
+            row.value(RolloutCodecs.STAGED, staged.covered());
         }
         for (JobVersion version : slot.versions()) {
             row.value(JobCodecs.VERSION, version);
@@ -118,8 +118,8 @@ public final class RowHash implements ValueWriter {
     @Override
     public RowHash bytes(byte[] value) {
         var(value.length);
-        for (byte one : value) {
-            var(one);
+        for (byte b : value) {
+            var(b);
         }
         return this;
     }

@@ -28,11 +28,11 @@ final class ApplierKind implements Automaton.Kind<ApplierKind.Applier, ApplierKi
         record Judged(int log, int command, int outcome) implements Input {}
     }
 
-    /** One answer to one plan. */
-    record Answer(long ticket, PlanAnswer answer) {}
+    /** One response to one plan. */
+    record Response(long ticket, PlanAnswer response) {}
 
     /** Its output: proposed entries, and answers. */
-    record Output(List<Integer> commands, List<Answer> answers) {}
+    record Output(List<Integer> commands, List<Response> responses) {}
 
     ApplierKind(Messages messages) {
         this.messages = messages;
@@ -42,7 +42,7 @@ final class ApplierKind implements Automaton.Kind<ApplierKind.Applier, ApplierKi
     final class Applier implements ApplierOutput {
         private final PlanApplier machine = new PlanApplier(ApplierConfig.DEFAULT, this, messages.views.get(0));
         private final List<Integer> commands = new ArrayList<>();
-        private final List<Answer> answers = new ArrayList<>();
+        private final List<Response> responses = new ArrayList<>();
 
         @Override
         public void propose(Command.CommitPlans entry) {
@@ -55,8 +55,8 @@ final class ApplierKind implements Automaton.Kind<ApplierKind.Applier, ApplierKi
         }
 
         @Override
-        public void answer(long ticket, PlanAnswer answer) {
-            answers.add(new Answer(ticket, answer));
+        public void answer(long ticket, PlanAnswer response) {
+            responses.add(new Response(ticket, response));
         }
     }
 
@@ -68,7 +68,7 @@ final class ApplierKind implements Automaton.Kind<ApplierKind.Applier, ApplierKi
     @Override
     public Output apply(Applier applier, Input input) {
         applier.commands.clear();
-        applier.answers.clear();
+        applier.responses.clear();
         if (input instanceof Input.Lead lead) {
             applier.machine.changeTerm(lead.term());
         } else if (input instanceof Input.Offer offer) {
@@ -82,7 +82,7 @@ final class ApplierKind implements Automaton.Kind<ApplierKind.Applier, ApplierKi
         } else {
             applier.machine.flush();
         }
-        return new Output(List.copyOf(applier.commands), List.copyOf(applier.answers));
+        return new Output(List.copyOf(applier.commands), List.copyOf(applier.responses));
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * and so are all messages in flight; the future depends on nothing else. <b>Symmetry</b>: planners are identical, so
  * worlds that differ only in which planner does what are equal. <b>Joined steps</b>: a change that only one component
  * can observe is no step of its own. A planner reads a view and plans in one step, as a plan depends on that view alone
- * and may wait for any time before it is offered. It gets its answer together with the applier, as that only changes
+ * and may wait for any time before it is offered. It gets its response together with the applier, as that only changes
  * its next step, which may wait too. Its plan waits in no mailbox: it may as well be offered later. An evaluation whose
  * lease expired can be leased again at once, as no planner has to take it. Planners are idle when a term begins: their
  * server drops their messages of an old term. Entries of an old term that the new one finds in its log come first in
@@ -76,7 +76,7 @@ final class Exploration {
             world = next;
         }
         Draft draft = new Draft(world);
-        scene.asked().forEach(command -> steps.arrive(draft, command));
+        scene.requested().forEach(command -> steps.arrive(draft, command));
         steps.marks().clear();
         return draft.done();
     }

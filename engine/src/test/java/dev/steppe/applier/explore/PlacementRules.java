@@ -46,20 +46,22 @@ final class PlacementRules {
         NodeRow node = view.nodeAt(ordinal);
         Resources used = Resources.NONE;
         Set<Object> given = new HashSet<>();
-        for (Allocation one : view.liveAllocationsOn(ordinal)) {
-            used = used.plus(one.resources());
-            for (Held.Port port : one.held().ports()) {
+        for (Allocation allocation : view.liveAllocationsOn(ordinal)) {
+            used = used.plus(allocation.resources());
+            for (Held.Port port : allocation.held().ports()) {
                 check(given.add("port " + port.number()), "PL2 a port is given twice", port);
             }
-            for (int core : one.held().cores()) {
+            for (int core : allocation.held().cores()) {
                 check(given.add(core), "PL3 a core is given twice", core);
             }
         }
         check(!exceeds(used, node.node().capacity()), "PL1 a node is overdrawn", used);
     }
 
-    private static boolean exceeds(Resources ask, Resources free) {
-        return ask.cpuMhz() > free.cpuMhz() || ask.memoryMb() > free.memoryMb() || ask.diskMb() > free.diskMb();
+    private static boolean exceeds(Resources demand, Resources free) {
+        return demand.cpuMhz() > free.cpuMhz()
+                || demand.memoryMb() > free.memoryMb()
+                || demand.diskMb() > free.diskMb();
     }
 
     private static void checkJob(StateView before, StateView after, JobVersion job) {
@@ -68,27 +70,33 @@ final class PlacementRules {
         List<Allocation> live = live(after, job);
         Set<Object> names = new HashSet<>();
         Set<AllocationId> followed = new HashSet<>();
-        for (Allocation one : after.allocationsOfJob(job.key())) {
-            if (one.createIndex() == after.index() && one.createIndex() > before.index()) {
-                checkNew(before, job, one);
+        for (Allocation allocation : after.allocationsOfJob(job.key())) {
+            if (allocation.createIndex() == after.index() && allocation.createIndex() > before.index()) {
+                checkNew(before, job, allocation);
             }
-            AllocationId previous = one.previous();
-            check(previous == null || followed.add(previous), "PL12 an allocation has two successors", one);
-            check(one.status().desired() != Allocation.DesiredStatus.EVICT, "PL11 equals were pushed out", one);
+            AllocationId previous = allocation.previous();
+            check(previous == null || followed.add(previous), "PL12 an allocation has two successors", allocation);
+            check(
+                    allocation.status().desired() != Allocation.DesiredStatus.EVICT,
+                    "PL11 equals were pushed out",
+                    allocation);
         }
-        for (Allocation one : live) {
-            check(names.add(one.slot()), "PL12 an allocation runs twice", one);
+        for (Allocation allocation : live) {
+            check(names.add(allocation.slot()), "PL12 an allocation runs twice", allocation);
         }
-        check(live.size() <= job.spec().totalCount() || isAsked(after, job), "PL5 more runs than is wanted", job);
-        check(isSatisfied(after, job) || isAsked(after, job), "PL4 something is missing, and nobody asks", job);
+        check(live.size() <= job.spec().totalCount() || isRequested(after, job), "PL5 more runs than is wanted", job);
+        check(isSatisfied(after, job) || isRequested(after, job), "PL4 something is missing, and nobody asks", job);
         List<Deployment> active = new ArrayList<>(after.deploymentsOfJob(job.key()));
-        active.removeIf(one -> one.status().isTerminal());
+        active.removeIf(deployment -> deployment.status().isTerminal());
         check(active.size() <= 1, "PL9 two deployments of one job", active);
     }
 
-    private static void checkNew(StateView before, JobVersion job, Allocation one) {
-        check(isReady(before, one.nodeId()), "PL7 placed on a node that takes nothing", one);
-        check(one.origin().jobVersion() == job.version(), "PL6 placed for a version that is not wanted", one);
+    private static void checkNew(StateView before, JobVersion job, Allocation allocation) {
+        check(isReady(before, allocation.nodeId()), "PL7 placed on a node that takes nothing", allocation);
+        check(
+                allocation.origin().jobVersion() == job.version(),
+                "PL6 placed for a version that is not wanted",
+                allocation);
     }
 
     /** PL5 and PL13, when no step is left: an allocation that does not run does not fit. */
@@ -98,23 +106,23 @@ final class PlacementRules {
                 return;
             }
             boolean isBlocked = view.evaluationsOfJob(job.key()).stream()
-                    .anyMatch(one -> one.status() == Evaluation.Status.BLOCKED);
+                    .anyMatch(evaluation -> evaluation.status() == Evaluation.Status.BLOCKED);
             check(isBlocked, "PL4 something is missing, and no blocked evaluation says so", job);
-            Resources ask = job.spec().groups().get(0).resources();
+            Resources demand = job.spec().groups().get(0).resources();
             for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
                 NodeRow node = view.nodeAt(ordinal);
-                Resources used = ask;
-                for (Allocation one : view.liveAllocationsOn(ordinal)) {
-                    used = used.plus(one.resources());
+                Resources used = demand;
+                for (Allocation allocation : view.liveAllocationsOn(ordinal)) {
+                    used = used.plus(allocation.resources());
                 }
                 check(!node.isReady() || exceeds(used, node.node().capacity()), "PL13 there is capacity for", job);
             }
         });
     }
 
-    private static boolean isAsked(StateView view, JobVersion job) {
+    private static boolean isRequested(StateView view, JobVersion job) {
         return view.evaluationsOfJob(job.key()).stream()
-                .anyMatch(one -> !one.status().isTerminal());
+                .anyMatch(evaluation -> !evaluation.status().isTerminal());
     }
 
     /** Whether the desired number of allocations runs, on available nodes, all in the current version. */
@@ -122,7 +130,8 @@ final class PlacementRules {
         List<Allocation> live = live(view, job);
         return live.size() == (job.stopped() ? 0 : job.spec().totalCount())
                 && live.stream()
-                        .allMatch(one -> one.origin().jobVersion() == job.version() && isReady(view, one.nodeId()));
+                        .allMatch(allocation -> allocation.origin().jobVersion() == job.version()
+                                && isReady(view, allocation.nodeId()));
     }
 
     private static boolean isReady(StateView view, String nodeId) {

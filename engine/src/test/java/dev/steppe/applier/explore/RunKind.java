@@ -21,7 +21,7 @@ final class RunKind implements Automaton.Kind<RunKind.Planning, RunKind.Input, I
         /** Plan on this view. */
         record Plan(int log) implements Input {}
 
-        /** The answer to its plan. */
+        /** The response to its plan. */
         record Answered(PlanOutcome outcome, long index) implements Input {}
     }
 

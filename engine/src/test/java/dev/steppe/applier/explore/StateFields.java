@@ -56,9 +56,9 @@ final class StateFields {
             parts.add(bits.clone());
         } else if (value instanceof Map<?, ?> map) {
             parts.add(map.size());
-            new TreeMap<>(map).forEach((key, one) -> {
+            new TreeMap<>(map).forEach((key, element) -> {
                 parts.add(key);
-                write(one);
+                write(element);
             });
         } else if (value instanceof Collection<?> many) {
             parts.add(many.size());

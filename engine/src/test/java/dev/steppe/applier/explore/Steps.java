@@ -120,9 +120,10 @@ final class Steps {
         return true;
     }
 
-    private static boolean isAnswered(Evaluation asked, Evaluation row) {
-        boolean staysBlocked = row.status() == Evaluation.Status.BLOCKED && row.snapshotIndex() > asked.snapshotIndex();
-        return asked.id() == row.id() && (row.status().isTerminal() || staysBlocked);
+    private static boolean isAnswered(Evaluation requested, Evaluation row) {
+        boolean staysBlocked =
+                row.status() == Evaluation.Status.BLOCKED && row.snapshotIndex() > requested.snapshotIndex();
+        return requested.id() == row.id() && (row.status().isTerminal() || staysBlocked);
     }
 
     /** The applier gets the outcome of its oldest entry, and answers its planners. */
@@ -145,9 +146,9 @@ final class Steps {
         PlacementRules.check(isValid == isOwn, "PL6 a lease counts, or does not: " + isValid, evaluation);
         note(Mark.LATE_CONCLUSION_REFUSED, !isValid);
         if (isValid) {
-            Conclusion one =
+            Conclusion conclusion =
                     new Conclusion(evaluation.id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
-            draft.queue.add(messages.commands.of(new Command.ConcludeEvaluations(draft.term, List.of(one))));
+            draft.queue.add(messages.commands.of(new Command.ConcludeEvaluations(draft.term, List.of(conclusion))));
         }
         draft.slots.set(draft.slots.indexOf(slot), Slot.IDLE);
         return true;
@@ -195,8 +196,9 @@ final class Steps {
                 .filter(slot -> !slot.isIdle() && slot.step() == 0)
                 .count();
         PlacementRules.check(
-                output.answers().size() == waiting
-                        && output.answers().stream().allMatch(one -> one.answer() instanceof PlanAnswer.Unknown),
+                output.responses().size() == waiting
+                        && output.responses().stream()
+                                .allMatch(response -> response.response() instanceof PlanAnswer.Unknown),
                 "LD2 not every plan of the old term is unknown: " + waiting,
                 output);
         draft.slots.replaceAll(unused -> Slot.IDLE);
@@ -206,38 +208,38 @@ final class Steps {
             draft.queue.addAll(0, others);
             others.forEach(unused -> commit(draft));
         } else {
-            others.forEach(
-                    one -> note(Mark.PLAN_LOST_WITH_TERM, messages.commands.at(one) instanceof Command.CommitPlans));
+            others.forEach(index ->
+                    note(Mark.PLAN_LOST_WITH_TERM, messages.commands.at(index) instanceof Command.CommitPlans));
         }
         while (!draft.unheard.isEmpty()) {
             ApplierKind.Output late = appliers(draft, input(draft, draft.unheard.remove(0)));
-            PlacementRules.check(late.answers().isEmpty(), "LD1 an answer of the old term", late);
+            PlacementRules.check(late.responses().isEmpty(), "LD1 an answer of the old term", late);
         }
         return true;
     }
 
-    /** Passes answers to planners. */
+    /** Passes responses to planners. */
     private void settle(Draft draft, ApplierKind.Output output) {
-        for (ApplierKind.Answer one : output.answers()) {
+        for (ApplierKind.Response reply : output.responses()) {
             int place = 0;
-            while (place < draft.slots.size() && !waitsFor(draft.slots.get(place), one.ticket())) {
+            while (place < draft.slots.size() && !waitsFor(draft.slots.get(place), reply.ticket())) {
                 place++;
             }
-            PlacementRules.check(place < draft.slots.size(), "LD2 an answer that nobody waits for", one);
+            PlacementRules.check(place < draft.slots.size(), "LD2 an answer that nobody waits for", reply);
             Slot slot = draft.slots.get(place);
             boolean isLate = !draft.leases.contains(slot.lease());
-            RunKind.Input.Answered answered = answered(one.answer());
-            boolean isRefused = answered.outcome() == PlanOutcome.REFUSED;
-            note(Mark.PLAN_PARTIAL, answered.outcome() == PlanOutcome.PARTIAL);
+            RunKind.Input.Answered response = answered(reply.response());
+            boolean isRefused = response.outcome() == PlanOutcome.REFUSED;
+            note(Mark.PLAN_PARTIAL, response.outcome() == PlanOutcome.PARTIAL);
             note(Mark.PLAN_REFUSED, isRefused && !isLate);
             note(Mark.LATE_PLAN_REFUSED, isRefused && isLate);
             note(Mark.LATE_PLAN_HELD, !isRefused && isLate);
             PlacementRules.check(
                     isRefused
-                            || answered.index() <= messages.views.get(draft.log).index(),
+                            || response.index() <= messages.views.get(draft.log).index(),
                     "LD2 a plan was acknowledged before it was committed",
-                    one);
-            apply(draft, place, slot, answered);
+                    reply);
+            apply(draft, place, slot, response);
         }
     }
 
@@ -247,17 +249,17 @@ final class Steps {
                 && messages.leases.at(slot.lease()).token() == ticket;
     }
 
-    private static RunKind.Input.Answered answered(PlanAnswer answer) {
-        if (answer instanceof PlanAnswer.Committed one) {
-            return new RunKind.Input.Answered(PlanOutcome.FULL, one.index());
+    private static RunKind.Input.Answered answered(PlanAnswer response) {
+        if (response instanceof PlanAnswer.Committed committed) {
+            return new RunKind.Input.Answered(PlanOutcome.FULL, committed.index());
         }
-        if (answer instanceof PlanAnswer.Partial one) {
-            return new RunKind.Input.Answered(PlanOutcome.PARTIAL, one.index());
+        if (response instanceof PlanAnswer.Partial partial) {
+            return new RunKind.Input.Answered(PlanOutcome.PARTIAL, partial.index());
         }
-        if (answer instanceof PlanAnswer.Refused one) {
-            return new RunKind.Input.Answered(PlanOutcome.REFUSED, one.refreshIndex());
+        if (response instanceof PlanAnswer.Refused refused) {
+            return new RunKind.Input.Answered(PlanOutcome.REFUSED, refused.refreshIndex());
         }
-        throw new AssertionError("within a term every plan has an answer: " + answer);
+        throw new AssertionError("within a term every plan has an answer: " + response);
     }
 
     private void apply(Draft draft, int place, Slot slot, RunKind.Input input) {

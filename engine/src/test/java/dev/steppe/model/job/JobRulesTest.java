@@ -193,7 +193,7 @@ final class JobRulesTest {
         List<JobProblem> problems = JobRules.check(job(group("g", 1).withTasks(tasks)));
         assertEquals("TaskGroups[0].Tasks", problems.get(0).field());
         assertEquals(100, problems.size());
-        assertTrue(problems.stream().allMatch(one -> one.sentence().startsWith(one.field())));
+        assertTrue(problems.stream().allMatch(problem -> problem.sentence().startsWith(problem.field())));
     }
 
     @Test

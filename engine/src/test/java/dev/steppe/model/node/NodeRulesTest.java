@@ -36,7 +36,7 @@ final class NodeRulesTest {
         return new Node("n1", "n1", "dc1", "", new TreeMap<>(), meta, SOME);
     }
 
-    static Stream<Arguments> breaches() {
+    static Stream<Arguments> violations() {
         return Stream.of(
                 Arguments.of(node(LONG, "", "dc1", "", SOME), "Nodes[0].ID has 129 characters"),
                 Arguments.of(node("a b", "", "dc1", "", SOME), "Nodes[0].ID has U+0020 at character 2"),
@@ -61,8 +61,8 @@ final class NodeRulesTest {
 
     @ParameterizedTest
     @MethodSource("breaches")
-    void namesTheFieldOfTheFirstBreach(Node node, String sentence) {
-        assertTrue(NodeRules.refusal(List.of(node)).startsWith(sentence), NodeRules.refusal(List.of(node)));
+    void namesTheFieldOfTheFirstViolation(Node node, String message) {
+        assertTrue(NodeRules.refusal(List.of(node)).startsWith(message), NodeRules.refusal(List.of(node)));
     }
 
     @Test

@@ -39,15 +39,15 @@ final class TimetableTest {
     void rejectsExpressionsThatTheLibraryFailsOn(String cron, boolean isGood) {
         assertEquals(
                 isGood,
-                Timetable.breach(cron).isEmpty(),
-                () -> Timetable.breach(cron).toString());
+                Timetable.violation(cron).isEmpty(),
+                () -> Timetable.violation(cron).toString());
     }
 
     @Test
     void explainsHowToWriteAWeekFromSunday() {
         assertEquals(
                 "sun-thu ends before it begins, as SUN is the last day of a week; write 0-thu",
-                Timetable.breach("0 3 * * sun-thu"));
+                Timetable.violation("0 3 * * sun-thu"));
     }
 
     /** The first times in 2027, which starts on a Friday, as month-day in UTC. */

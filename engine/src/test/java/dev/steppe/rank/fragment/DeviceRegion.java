@@ -107,17 +107,17 @@ final class DeviceRegion {
         for (int i = random.nextInt(6); i > 0; i--) {
             int ordinal = random.nextInt(NODE_COUNT);
             Held held = randomHeld(store.tx().nodeAt(ordinal).node(), ordinal);
-            Allocation one = allocation(AllocationId.of(1, ++sequence, 0), "n" + ordinal, held);
+            Allocation allocation = allocation(AllocationId.of(1, ++sequence, 0), "n" + ordinal, held);
             boolean fits = store.tx().freeCpuMhz(ordinal) >= 100 && store.tx().freeMemoryMb(ordinal) >= 100;
             if (fits) {
-                store.tx().putAllocation(one);
-                live.add(one);
+                store.tx().putAllocation(allocation);
+                live.add(allocation);
             }
         }
         while (!live.isEmpty() && random.nextInt(3) == 0) {
-            Allocation one = live.remove(random.nextInt(live.size()));
+            Allocation allocation = live.remove(random.nextInt(live.size()));
             store.tx()
-                    .putAllocation(one.withStatus(
+                    .putAllocation(allocation.withStatus(
                             new Allocation.Status(
                                     Allocation.DesiredStatus.STOP,
                                     Allocation.ClientStatus.COMPLETE,
@@ -133,23 +133,23 @@ final class DeviceRegion {
             return Held.NONE;
         }
         DeviceGroup group = groups.get(0);
-        DeviceGroup.Instance one =
+        DeviceGroup.Instance instance =
                 group.instances().get(random.nextInt(group.instances().size()));
         int taken = 0;
         for (Allocation other : store.tx().liveAllocationsOn(ordinal)) {
             for (Held.Device device : other.held().devices()) {
                 boolean isIt =
-                        device.group().equals(group.id()) && device.instances().contains(one.id());
+                        device.group().equals(group.id()) && device.instances().contains(instance.id());
                 taken += !isIt ? 0 : device.thousandths() == 0 ? 1_000 : device.thousandths();
             }
         }
         int share = taken == 0 && random.nextBoolean() ? 0 : Math.min(1_000 - taken, 50 + random.nextInt(600));
-        boolean isThere = one.healthy() && taken < 1_000;
+        boolean isThere = instance.healthy() && taken < 1_000;
         return isThere
                 ? new Held(
                         List.of(),
                         List.of(),
-                        List.of(new Held.Device("t", group.id(), List.of(one.id()), share == 1_000 ? 0 : share)),
+                        List.of(new Held.Device("t", group.id(), List.of(instance.id()), share == 1_000 ? 0 : share)),
                         0)
                 : Held.NONE;
     }

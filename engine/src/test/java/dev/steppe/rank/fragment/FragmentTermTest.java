@@ -57,7 +57,7 @@ final class FragmentTermTest {
     void keepsNoStaleValues(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         DeviceRegion region = new DeviceRegion(seed);
-        FragmentPolicy lasting = new FragmentPolicy(new PlainReading());
+        FragmentPolicy reused = new FragmentPolicy(new PlainReading());
         List<TaskGroup> groups = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             groups.add(region.randomGroup());
@@ -69,14 +69,14 @@ final class FragmentTermTest {
                 region.churn();
             }
             ProposedState proposal = new ProposedState(region.commit());
-            lasting.show(proposal);
+            reused.show(proposal);
             for (int i = random.nextInt(4); i > 0; i--) {
                 int ordinal = random.nextInt(DeviceRegion.NODE_COUNT);
                 proposal.place(DeviceRegion.allocation(proposal.nextId(), "n" + ordinal, Held.NONE));
-                lasting.touch(ordinal);
-                assertLikeNew(lasting, proposal, groups.get(random.nextInt(groups.size())));
+                reused.touch(ordinal);
+                assertLikeNew(reused, proposal, groups.get(random.nextInt(groups.size())));
             }
-            assertLikeNew(lasting, proposal, groups.get(random.nextInt(groups.size())));
+            assertLikeNew(reused, proposal, groups.get(random.nextInt(groups.size())));
         }
     }
 
@@ -106,11 +106,11 @@ final class FragmentTermTest {
         }
     }
 
-    private void assertLikeNew(FragmentPolicy lasting, ProposedState proposal, TaskGroup group) {
+    private void assertLikeNew(FragmentPolicy reused, ProposedState proposal, TaskGroup group) {
         FragmentPolicy fresh = new FragmentPolicy(new PlainReading());
         fresh.show(proposal);
         FragmentTerm expected = termOf(fresh, group);
-        FragmentTerm actual = termOf(lasting, group);
+        FragmentTerm actual = termOf(reused, group);
         for (int ordinal = 0; ordinal < DeviceRegion.NODE_COUNT; ordinal++) {
             assertEquals(expected.on(ordinal), actual.on(ordinal));
             assertEquals(actual.recomputed(ordinal), actual.on(ordinal));

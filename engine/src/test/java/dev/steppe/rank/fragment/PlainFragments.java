@@ -36,12 +36,12 @@ final class PlainFragments {
         }
         for (JobVersion job : view.jobsBetween(0, counted)) {
             TaskGroup group = job.spec().groups().get(0);
-            DeviceAsk ask = askOf(group);
-            for (int k = 0; ask != null && k < group.count(); k++) {
-                requests.add(ask);
+            DeviceAsk request = requestOf(group);
+            for (int k = 0; request != null && k < group.count(); k++) {
+                requests.add(request);
                 cpu += group.resources().cpuMhz();
                 memory += group.resources().memoryMb();
-                thousandths += Math.round(1_000 * amount(ask));
+                thousandths += Math.round(1_000 * amount(request));
             }
         }
         // Integers, as documented for amounts.
@@ -49,7 +49,7 @@ final class PlainFragments {
         memoryEach = Math.max(1, Math.floor(1_000 * memory / thousandths));
     }
 
-    private static @Nullable DeviceAsk askOf(TaskGroup group) {
+    private static @Nullable DeviceAsk requestOf(TaskGroup group) {
         for (Task task : group.tasks()) {
             if (!task.needs().devices().isEmpty()) {
                 return task.needs().devices().get(0);
@@ -58,8 +58,8 @@ final class PlainFragments {
         return null;
     }
 
-    private static double amount(DeviceAsk ask) {
-        return ask.thousandths() > 0 ? ask.thousandths() / 1_000.0 : ask.count();
+    private static double amount(DeviceAsk request) {
+        return request.thousandths() > 0 ? request.thousandths() / 1_000.0 : request.count();
     }
 
     /** The expected term; NaN if the request does not fit. */
@@ -69,8 +69,9 @@ final class PlainFragments {
         String type = node.equipment().devices().isEmpty()
                 ? ""
                 : node.equipment().devices().get(0).type();
-        DeviceAsk ask = askOf(group);
-        List<Double> left = ask == null ? free : without(free, ask.name().equals(type) ? ask : null);
+        DeviceAsk request = requestOf(group);
+        List<Double> left =
+                request == null ? free : without(free, request.name().equals(type) ? request : null);
         Resources amounts = group.resources();
         double cpu = view.freeCpuMhz(ordinal);
         double memory = view.freeMemoryMb(ordinal);
@@ -86,7 +87,9 @@ final class PlainFragments {
         double spoilt = waste(left, type, cpu - amounts.cpuMhz(), memory - amounts.memoryMb())
                 - waste(free, type, cpu, memory)
                 + (sum(free) - sum(left)) * price(type);
-        return ask == null ? 1e6 * (fullness - bounded(10 * spoilt)) : 1e6 * (1 - bounded(spoilt - fullness / 20)) / 2;
+        return request == null
+                ? 1e6 * (fullness - bounded(10 * spoilt))
+                : 1e6 * (1 - bounded(spoilt - fullness / 20)) / 2;
     }
 
     private static double bounded(double x) {
@@ -94,17 +97,17 @@ final class PlainFragments {
     }
 
     private static double sum(List<Double> parts) {
-        return parts.stream().mapToDouble(one -> one).sum();
+        return parts.stream().mapToDouble(part -> part).sum();
     }
 
     private List<Double> free(Node node, int ordinal) {
         List<Double> free = new ArrayList<>();
         for (DeviceGroup group : node.equipment().devices()) {
-            for (DeviceGroup.Instance one : group.instances()) {
-                double part = one.healthy() ? 1 : 0;
+            for (DeviceGroup.Instance instance : group.instances()) {
+                double part = instance.healthy() ? 1 : 0;
                 for (Allocation live : view.liveAllocationsOn(ordinal)) {
                     for (Held.Device held : live.held().devices()) {
-                        boolean isIt = held.instances().contains(one.id());
+                        boolean isIt = held.instances().contains(instance.id());
                         part -= !isIt ? 0 : held.thousandths() == 0 ? 1 : held.thousandths() / 1_000.0;
                     }
                 }
@@ -118,10 +121,10 @@ final class PlainFragments {
      * The free devices after taking a fraction of the fullest device that has it free, or whole devices; null if there
      * are too few.
      */
-    private static @Nullable List<Double> without(List<Double> free, @Nullable DeviceAsk ask) {
+    private static @Nullable List<Double> without(List<Double> free, @Nullable DeviceAsk request) {
         List<Double> left = new ArrayList<>(free);
-        if (ask != null && ask.thousandths() > 0) {
-            double share = amount(ask);
+        if (request != null && request.thousandths() > 0) {
+            double share = amount(request);
             double fullest = free.stream()
                     .filter(part -> part >= share)
                     .min(Double::compare)
@@ -132,13 +135,13 @@ final class PlainFragments {
             left.set(free.indexOf(fullest), Math.round((fullest - share) * 1_000) / 1_000.0);
             return left;
         }
-        for (int i = 0; ask != null && i < ask.count(); i++) {
+        for (int i = 0; request != null && i < request.count(); i++) {
             if (!left.contains(1.0)) {
                 return null;
             }
             left.set(left.indexOf(1.0), 0.0);
         }
-        return ask == null ? null : left;
+        return request == null ? null : left;
     }
 
     private double waste(List<Double> free, String type, double cpu, double memory) {

@@ -21,17 +21,18 @@ record BruteForceFit(Node node, List<Allocation> live) {
         int memoryMb = group.resources().memoryMb();
         int diskMb = group.resources().diskMb();
         Map<String, Integer> taken = new HashMap<>();
-        for (Allocation one : live) {
-            cpuMhz += one.resources().cpuMhz();
-            memoryMb += one.resources().memoryMb();
-            diskMb += one.resources().diskMb();
-            cores += one.held().cores().size();
-            for (Held.Device device : one.held().devices()) {
+        for (Allocation allocation : live) {
+            cpuMhz += allocation.resources().cpuMhz();
+            memoryMb += allocation.resources().memoryMb();
+            diskMb += allocation.resources().diskMb();
+            cores += allocation.held().cores().size();
+            for (Held.Device device : allocation.held().devices()) {
                 int share = device.thousandths() == 0 ? 1_000 : device.thousandths();
                 device.instances().forEach(id -> taken.merge(device.group() + id, share, Integer::sum));
             }
-            for (Held.Port port : one.held().ports()) {
-                if (group.needs().network().ports().stream().anyMatch(ask -> ask.staticPort() == port.number())) {
+            for (Held.Port port : allocation.held().ports()) {
+                if (group.needs().network().ports().stream()
+                        .anyMatch(request -> request.staticPort() == port.number())) {
                     return false;
                 }
             }
@@ -48,22 +49,22 @@ record BruteForceFit(Node node, List<Allocation> live) {
     }
 
     /** Whether request {@code next}, which has {@code given} devices so far, and all later ones can be met. */
-    private boolean hasDevices(List<DeviceAsk> asks, int next, int given, Map<String, Integer> taken) {
-        if (next == asks.size()) {
+    private boolean hasDevices(List<DeviceAsk> requests, int next, int given, Map<String, Integer> taken) {
+        if (next == requests.size()) {
             return true;
         }
-        DeviceAsk ask = asks.get(next);
-        if (given == Math.max(1, ask.count())) {
-            return hasDevices(asks, next + 1, 0, taken);
+        DeviceAsk request = requests.get(next);
+        if (given == Math.max(1, request.count())) {
+            return hasDevices(requests, next + 1, 0, taken);
         }
-        int share = ask.thousandths() == 0 ? 1_000 : ask.thousandths();
+        int share = request.thousandths() == 0 ? 1_000 : request.thousandths();
         for (DeviceGroup group : node.equipment().devices()) {
-            for (DeviceGroup.Instance one : group.instances()) {
-                String key = group.id() + one.id();
+            for (DeviceGroup.Instance instance : group.instances()) {
+                String key = group.id() + instance.id();
                 int before = taken.getOrDefault(key, 0);
-                if (group.id().startsWith(ask.name()) && before + share <= 1_000) {
+                if (group.id().startsWith(request.name()) && before + share <= 1_000) {
                     taken.put(key, before + share);
-                    boolean isMet = hasDevices(asks, next, given + 1, taken);
+                    boolean isMet = hasDevices(requests, next, given + 1, taken);
                     taken.put(key, before);
                     if (isMet) {
                         return true;

@@ -52,8 +52,8 @@ final class Neighbourhood implements Neighbours {
         }
 
         @Override
-        public Predicate<DeviceGroup> devices(DeviceAsk ask) {
-            return group -> group.id().startsWith(ask.name());
+        public Predicate<DeviceGroup> devices(DeviceAsk request) {
+            return group -> group.id().startsWith(request.name());
         }
 
         @Override
@@ -92,7 +92,7 @@ final class Neighbourhood implements Neighbours {
      * as in the cases.
      */
     Allocation add(JobKey job, Resources amounts, Held held, int... itsFacts) {
-        Allocation one = new Allocation(
+        Allocation allocation = new Allocation(
                 AllocationId.of(1, live.size() + 1, 0),
                 new Allocation.Slot(job, "web", 0),
                 "n",
@@ -105,9 +105,9 @@ final class Neighbourhood implements Neighbours {
                 1,
                 held,
                 History.NONE);
-        live.add(one);
-        facts.put(one.id(), itsFacts);
-        return one;
+        live.add(allocation);
+        facts.put(allocation.id(), itsFacts);
+        return allocation;
     }
 
     /** A group with this request. */

@@ -63,14 +63,14 @@ final class PreemptionCasesTest {
                     devices.add(new Held.Device("t", "v/t/" + kind, instances, number(line, "share", 0)));
                 }
             }
-            Allocation one = neighbours.add(
+            Allocation allocation = neighbours.add(
                     line.has("own") ? Neighbourhood.OWN : JobKey.of(line.word(0)),
                     amounts(line, 0),
                     new Held(ports, numbers(line, "cores"), devices, 0),
                     number(line, "prio", 50),
                     number(line, "most", 0),
                     number(line, "gone", 0));
-            names.put(one.id(), line.word(0));
+            names.put(allocation.id(), line.word(0));
         }
 
         private String answer(CaseLine line) {
@@ -79,10 +79,10 @@ final class PreemptionCasesTest {
                     .toList();
             List<DeviceAsk> devices = new ArrayList<>();
             if (number(line, "gpu", 0) + number(line, "share", 0) > 0) {
-                devices.add(ask("v/t/gpu", number(line, "gpu", 0), number(line, "share", 0)));
+                devices.add(request("v/t/gpu", number(line, "gpu", 0), number(line, "share", 0)));
             }
             if (number(line, "any", 0) > 0) {
-                devices.add(ask("v/t", number(line, "any", 0), 0));
+                devices.add(request("v/t", number(line, "any", 0), 0));
             }
             TaskGroup group = Neighbourhood.group(amounts(line, 0), number(line, "cores", 0), devices, ports);
             Victims victims = neighbours.victims(node, number(line, "prio", 50), group);
@@ -92,11 +92,11 @@ final class PreemptionCasesTest {
             return String.join(
                     " ",
                     victims.allocations().stream()
-                            .map(one -> names.get(one.id()))
+                            .map(allocation -> names.get(allocation.id()))
                             .toList());
         }
 
-        private static DeviceAsk ask(String name, int count, int thousandths) {
+        private static DeviceAsk request(String name, int count, int thousandths) {
             return new DeviceAsk(name, count, thousandths, List.of(), List.of());
         }
 

@@ -46,7 +46,7 @@ final class PreemptionPropertyTest {
     private static final int FLEETS = 300;
     private static final int CORES = 4;
     private static final int CORE_MHZ = 100;
-    private static final JobKey ASKER = JobKey.of("asker");
+    private static final JobKey REQUESTER = JobKey.of("asker");
 
     /** The highest priority of some victims, their number, and the resources that they hold. */
     private record Loss(int priority, int count, long amount) {
@@ -138,10 +138,10 @@ final class PreemptionPropertyTest {
             int core = 0;
             List<Held.Device> devices = new ArrayList<>();
             for (DeviceGroup group : node.equipment().devices()) {
-                for (DeviceGroup.Instance one : group.instances()) {
+                for (DeviceGroup.Instance instance : group.instances()) {
                     boolean isShared = random.nextInt(4) == 0;
                     for (int i = 0; i < (isShared ? 2 : 1); i++) {
-                        devices.add(new Held.Device("t", group.id(), List.of(one.id()), isShared ? 500 : 0));
+                        devices.add(new Held.Device("t", group.id(), List.of(instance.id()), isShared ? 500 : 0));
                     }
                 }
             }
@@ -164,12 +164,12 @@ final class PreemptionPropertyTest {
 
         Allocation live(String nodeId, Resources amount, int priority, Held held) {
             sequence++;
-            JobKey job = random.nextInt(12) == 0 ? ASKER : JobKey.of("job" + sequence);
+            JobKey job = random.nextInt(12) == 0 ? REQUESTER : JobKey.of("job" + sequence);
             priorities.put(job, priority);
             store.tx().putJob(version(job, priority, Neighbourhood.group(amount, 0, List.of(), List.of())));
-            Allocation one = allocation(AllocationId.of(1, sequence, 0), job, nodeId, amount, held);
-            store.tx().putAllocation(one);
-            return one;
+            Allocation allocation = allocation(AllocationId.of(1, sequence, 0), job, nodeId, amount, held);
+            store.tx().putAllocation(allocation);
+            return allocation;
         }
 
         private static JobVersion version(JobKey key, int priority, TaskGroup group) {
@@ -220,8 +220,8 @@ final class PreemptionPropertyTest {
         }
 
         private Wish request(TaskGroup group, int priority) {
-            JobVersion asker = version(ASKER, priority, group);
-            return new Wish(asker, group, 0, config, Wish.Where.ANYWHERE, true);
+            JobVersion requester = version(REQUESTER, priority, group);
+            return new Wish(requester, group, 0, config, Wish.Where.ANYWHERE, true);
         }
 
         /** Places a few allocations of one group; returns how many of them required preemption. */
@@ -244,7 +244,7 @@ final class PreemptionPropertyTest {
                 sequence++;
                 search.place(allocation(
                         proposal().nextId(),
-                        ASKER,
+                        REQUESTER,
                         placementChoice.node().node().id(),
                         placementChoice.resources(),
                         placementChoice.held()));
@@ -276,7 +276,8 @@ final class PreemptionPropertyTest {
             List<List<Allocation>> least = new ArrayList<>();
             for (int ordinal = 0; ordinal < proposal().view().nodes().nodeCount(); ordinal++) {
                 List<Allocation> candidates = proposal().liveOn(ordinal).stream()
-                        .filter(one -> !one.slot().job().equals(ASKER) && priority - priorityOf(one) >= 10)
+                        .filter(allocation ->
+                                !allocation.slot().job().equals(REQUESTER) && priority - priorityOf(allocation) >= 10)
                         .toList();
                 for (int set = 1; set < 1 << candidates.size(); set++) {
                     List<Allocation> gone = new ArrayList<>();
@@ -304,17 +305,18 @@ final class PreemptionPropertyTest {
             return staying;
         }
 
-        private int priorityOf(Allocation one) {
-            return priorities.get(one.slot().job());
+        private int priorityOf(Allocation allocation) {
+            return priorities.get(allocation.slot().job());
         }
 
         private Loss loss(List<Allocation> victims) {
             int highest = 0;
             long amount = 0;
-            for (Allocation one : victims) {
-                highest = Math.max(highest, priorityOf(one));
-                amount += one.resources().cpuMhz() + one.resources().memoryMb();
-                for (Held.Device device : one.held().devices()) {
+            for (Allocation allocation : victims) {
+                highest = Math.max(highest, priorityOf(allocation));
+                amount +=
+                        allocation.resources().cpuMhz() + allocation.resources().memoryMb();
+                for (Held.Device device : allocation.held().devices()) {
                     amount += device.thousandths() == 0 ? 256_000 : 256L * device.thousandths();
                 }
             }

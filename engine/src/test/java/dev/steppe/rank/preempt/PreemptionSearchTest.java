@@ -79,7 +79,7 @@ final class PreemptionSearchTest {
     }
 
     private Allocation lives(String job, String nodeId, int cpuMhz, Held held) {
-        Allocation one = new Allocation(
+        Allocation allocation = new Allocation(
                 AllocationId.of(1, ++sequence, 0),
                 new Allocation.Slot(JobKey.of(job), "web", (int) sequence),
                 nodeId,
@@ -92,8 +92,8 @@ final class PreemptionSearchTest {
                 1,
                 held,
                 History.NONE);
-        store.tx().putAllocation(one);
-        return one;
+        store.tx().putAllocation(allocation);
+        return allocation;
     }
 
     private @Nullable PlacementChoice choose(JobVersion job, boolean mayPreempt) {
@@ -112,15 +112,15 @@ final class PreemptionSearchTest {
         Allocation first = lives("low", "n1", 500, Held.NONE);
         Allocation second = lives("low", "n1", 500, Held.NONE);
         search.show(new ProposedState(store.commit(2, 2)));
-        JobVersion asker = job("asker", 100, task(500), NetworkAsk.NONE);
-        assertNull(choose(asker, false));
-        PlacementChoice placementChoice = choose(asker, true);
+        JobVersion requester = job("asker", 100, task(500), NetworkAsk.NONE);
+        assertNull(choose(requester, false));
+        PlacementChoice placementChoice = choose(requester, true);
         assertNotNull(placementChoice);
         assertEquals("n1", placementChoice.node().node().id());
         assertEquals(List.of(first), placementChoice.victims());
 
         search.stop(first);
-        assertEquals(List.of(), choose(asker, false).victims(), "it fits after the preemption");
+        assertEquals(List.of(), choose(requester, false).victims(), "it fits after the preemption");
         assertEquals(
                 List.of(second),
                 choose(job("other", 100, task(600), NetworkAsk.NONE), true).victims());

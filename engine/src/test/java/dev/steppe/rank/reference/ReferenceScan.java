@@ -37,8 +37,8 @@ public final class ReferenceScan {
 
     private static int scoreOn(NodeRow row, StateView view, Resources requested) {
         Resources used = requested;
-        for (Allocation one : view.liveAllocationsOn(row.ordinal())) {
-            used = used.plus(one.resources());
+        for (Allocation allocation : view.liveAllocationsOn(row.ordinal())) {
+            used = used.plus(allocation.resources());
         }
         Resources capacity = row.node().capacity();
         int leftCpuMhz = capacity.cpuMhz() - used.cpuMhz();

@@ -9,8 +9,8 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 /**
- * Expects the numbers of {@code engine/docs/reference/scoring.md}, Algorithms, and of {@code engine/docs/internals/invariants.md}, Test
- * cases.
+ * Expects the numbers of {@code engine/docs/reference/scoring.md}, Algorithms, and of
+ * {@code engine/docs/internals/invariants.md}, Test cases.
  */
 final class FitScoreTest {
     @Test
@@ -47,10 +47,10 @@ final class FitScoreTest {
     @Property(tries = 500)
     void growsWithUsage(
             @ForAll @IntRange(min = 1, max = 100_000) int capacity,
-            @ForAll @IntRange(min = 0, max = 100_000) int one,
-            @ForAll @IntRange(min = 0, max = 100_000) int other) {
-        int less = Math.min(capacity, Math.min(one, other));
-        int more = Math.min(capacity, Math.max(one, other));
+            @ForAll @IntRange(min = 0, max = 100_000) int left,
+            @ForAll @IntRange(min = 0, max = 100_000) int right) {
+        int less = Math.min(capacity, Math.min(left, right));
+        int more = Math.min(capacity, Math.max(left, right));
         assertTrue(FitScore.of(less, capacity, less, capacity) >= FitScore.of(more, capacity, more, capacity));
     }
 }

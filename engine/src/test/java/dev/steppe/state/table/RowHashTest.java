@@ -33,42 +33,42 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 
-/** Two replicas that differ in any member of any row must have different hashes, including members added in future. */
+/** Two replicas that differ in any field of any row must have different hashes, including fields added in future. */
 final class RowHashTest {
     private final AnyRecords any = new AnyRecords(new Random(17));
 
     @Test
-    void countsEveryMemberOfANode() {
-        countsEveryMember(NodeRow.class, row -> RowHash.of(row, 3), Set.of());
+    void countsEveryFieldOfANode() {
+        countsEveryField(NodeRow.class, row -> RowHash.of(row, 3), Set.of());
     }
 
     @Test
-    void countsEveryMemberOfAnAllocation() {
-        countsEveryMember(Allocation.class, RowHash::of, Set.of());
+    void countsEveryFieldOfAnAllocation() {
+        countsEveryField(Allocation.class, RowHash::of, Set.of());
     }
 
     @Test
-    void countsEveryMemberOfAnEvaluation() {
-        countsEveryMember(Evaluation.class, RowHash::of, Set.of());
+    void countsEveryFieldOfAnEvaluation() {
+        countsEveryField(Evaluation.class, RowHash::of, Set.of());
     }
 
     @Test
-    void countsEveryMemberOfADeployment() {
-        countsEveryMember(Deployment.class, RowHash::of, Set.of());
+    void countsEveryFieldOfADeployment() {
+        countsEveryField(Deployment.class, RowHash::of, Set.of());
     }
 
     /** The specification is represented by its own hash, which is part of the row. */
     @Test
-    void countsEveryMemberOfAVersionAndOfAStagedOne() {
+    void countsEveryFieldOfAVersionAndOfAStagedOne() {
         JobSlot empty = JobSlot.empty(any.next(JobVersion.class).key());
-        countsEveryMember(JobVersion.class, row -> RowHash.of(empty.withAll(List.of(row), null)), Set.of("spec"));
-        countsEveryMember(StagedSpec.class, row -> RowHash.of(empty.withStaged(row)), Set.of("spec", "covered"));
+        countsEveryField(JobVersion.class, row -> RowHash.of(empty.withAll(List.of(row), null)), Set.of("spec"));
+        countsEveryField(StagedSpec.class, row -> RowHash.of(empty.withStaged(row)), Set.of("spec", "covered"));
         StagedSpec top = any.next(StagedSpec.class);
-        countsEveryMember(
+        countsEveryField(
                 StagedSpec.class, row -> RowHash.of(empty.withStaged(top.covering(row))), Set.of("spec", "covered"));
     }
 
-    /** Servers of different releases compare their hashes, so the order of the members never changes. */
+    /** Servers of different releases compare their hashes, so the order of the fields never changes. */
     @Test
     void keepsTheHashesOfEarlierReleases() {
         JobKey job = new JobKey("team", "web");
@@ -122,16 +122,16 @@ final class RowHashTest {
         assertEquals(0x3154_5A99_6243_1D8EL, RowHash.of(JobSlot.empty(job).withAll(List.of(version), staged)));
     }
 
-    private <T extends Record> void countsEveryMember(Class<T> type, ToLongFunction<T> hashOf, Set<String> others) {
+    private <T extends Record> void countsEveryField(Class<T> type, ToLongFunction<T> hashOf, Set<String> others) {
         Set<String> changed = new HashSet<>();
         for (int round = 0; round < 50; round++) {
             T row = any.next(type);
             long hash = hashOf.applyAsLong(row);
             assertEquals(hash, hashOf.applyAsLong(row));
             for (Change<T> change : any.changes(row)) {
-                String member = change.member().split("[.\\[]", 2)[0];
-                changed.add(member);
-                if (!others.contains(member)) {
+                String field = change.member().split("[.\\[]", 2)[0];
+                changed.add(field);
+                if (!others.contains(field)) {
                     assertNotEquals(hash, hashOf.applyAsLong(change.value()), change.member());
                 }
             }

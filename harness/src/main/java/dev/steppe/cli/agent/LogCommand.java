@@ -100,7 +100,7 @@ public final class LogCommand extends ParentCommand {
 
     private static void print(PrintWriter out, LogInspection inspection, boolean showsSegments) {
         out.println(sentence(inspection));
-        inspection.damagedCopies().forEach(copy -> out.println(copy.sentence()));
+        inspection.damagedCopies().forEach(copy -> out.println(copy.message()));
         LogInspection.HardState hardState = inspection.hardState();
         if (hardState != null) {
             String vote = hardState.votedFor() < 0 ? "no vote" : "vote for " + hardState.votedFor();

@@ -102,13 +102,13 @@ final class EquipmentReader {
         if (!(device.take("Attributes") instanceof Json.Obj attributes)) {
             return texts;
         }
-        attributes.members().forEach((key, value) -> {
+        attributes.fields().forEach((key, value) -> {
             if (value instanceof Json.Obj typed) {
                 String text = "";
                 for (String kind : List.of("Int", "Float", "String", "Bool")) {
-                    text = text.isEmpty() ? plain(typed.members().get(kind)) : text;
+                    text = text.isEmpty() ? plain(typed.fields().get(kind)) : text;
                 }
-                String unit = plain(typed.members().get("Unit"));
+                String unit = plain(typed.fields().get("Unit"));
                 texts.put(key, unit.isEmpty() ? text : text + " " + unit);
             } else {
                 texts.put(key, plain(value));

@@ -107,10 +107,10 @@ final class SettingsReader {
             String id = claim.text("AllocID", "");
             claims.add(claim(id, claim.keyword("Mode", "read").startsWith("write"), claim, ids, known.get(id)));
         }
-        for (String id : volume.part("ReadAllocs").object().members().keySet()) {
+        for (String id : volume.part("ReadAllocs").object().fields().keySet()) {
             claims.add(claim(id, false, volume, ids, known.get(id)));
         }
-        for (String id : volume.part("WriteAllocs").object().members().keySet()) {
+        for (String id : volume.part("WriteAllocs").object().fields().keySet()) {
             claims.add(claim(id, true, volume, ids, known.get(id)));
         }
         return claims;

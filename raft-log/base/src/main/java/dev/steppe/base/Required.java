@@ -29,8 +29,8 @@ public final class Required {
             return List.copyOf(values);
         } catch (NullPointerException e) {
             int index = 0;
-            for (T one : values) {
-                value(what + "[" + index++ + "]", one);
+            for (T element : values) {
+                value(what + "[" + index++ + "]", element);
             }
             throw e;
         }

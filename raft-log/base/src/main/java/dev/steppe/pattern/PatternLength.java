@@ -16,22 +16,22 @@ final class PatternLength {
         int at = 0;
         while (at < pattern.length()) {
             int end = elementEnd(pattern, at);
-            char one = pattern.charAt(at);
+            char c = pattern.charAt(at);
             if (isNothing(pattern, at, end)) {
                 sum++;
-            } else if (one == '(') {
+            } else if (c == '(') {
                 before[depth++] = sum;
                 sum = 2;
                 last = 0;
-            } else if (one == ')' && depth > 0) {
+            } else if (c == ')' && depth > 0) {
                 last = sum;
                 sum += before[--depth];
-            } else if (one == '{' && end > at + 1) {
+            } else if (c == '{' && end > at + 1) {
                 long times = Math.max(1, timesMax(pattern, at, end));
                 sum = Math.min(sum + last * (times - 1), Integer.MAX_VALUE);
                 last = Math.min(last * times, Integer.MAX_VALUE);
             } else {
-                boolean isSuffix = one == '*' || one == '+' || one == '?';
+                boolean isSuffix = c == '*' || c == '+' || c == '?';
                 last = isSuffix ? last + 1 : end - at;
                 sum += isSuffix ? 1 : end - at;
             }

@@ -58,7 +58,7 @@ public record ProgressStatus(List<FollowerProgress> followers, long applyLagMs, 
      * @param refusedCount failed for lack of disk space; each is retried
      * @param failedCount content differed from what was written or sent
      * @param lastIndex last entry of the latest failed snapshot; 0 if there was none
-     * @param lastReason a sentence about the latest failure; empty if there was none
+     * @param lastReason a message about the latest failure; empty if there was none
      */
     public record SnapshotFailures(long refusedCount, long failedCount, long lastIndex, String lastReason) {
         /** No snapshot has failed. */

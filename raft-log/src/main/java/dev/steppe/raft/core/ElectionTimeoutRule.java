@@ -35,8 +35,8 @@ public record ElectionTimeoutRule(long lowestNs, long highestNs) {
      */
     public long chosenNs(long currentNs, Latency broadcast, boolean mayFall) {
         long currentBoundedNs = bounded(currentNs);
-        long askedNs = Math.min(broadcast.p999Ns(), LatencyWindows.LONGEST_NS) * BROADCASTS;
-        long neededNs = bounded(askedNs + (MS - askedNs % MS) % MS);
+        long requestedNs = Math.min(broadcast.p999Ns(), LatencyWindows.LONGEST_NS) * BROADCASTS;
+        long neededNs = bounded(requestedNs + (MS - requestedNs % MS) % MS);
         if (neededNs >= currentBoundedNs) {
             return neededNs;
         }

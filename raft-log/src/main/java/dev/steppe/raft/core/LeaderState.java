@@ -143,8 +143,8 @@ final class LeaderState {
         output.membership(verdict);
     }
 
-    void onTransferRequested(int askedId, long nowNs, RaftOutput output) {
-        Progress target = askedId == LeadershipTransfer.NOBODY ? followers.best() : followers.find(askedId);
+    void onTransferRequested(int requestedId, long nowNs, RaftOutput output) {
+        Progress target = requestedId == LeadershipTransfer.NOBODY ? followers.best() : followers.find(requestedId);
         if (leadershipTransfer.isOpen() || !memberState.isMembershipCommitted()) {
             output.transfer(TransferVerdict.IN_PROGRESS);
         } else if (target == null

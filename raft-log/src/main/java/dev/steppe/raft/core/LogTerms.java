@@ -13,7 +13,7 @@ import java.util.Arrays;
  * of them is known. Owned by the consensus agent once the core has it.
  */
 public final class LogTerms {
-    /** The usual length of a stride. */
+    /** The default length of a stride. */
     static final int STRIDE_BYTES = 128 * 1024;
 
     private final int strideBytes;

@@ -157,8 +157,8 @@ public final class MemberStateHashes {
         return true;
     }
 
-    private static boolean differ(Row row, int one, int other) {
-        return row.kinds[one] == row.kinds[other] && row.hashes[one] != row.hashes[other];
+    private static boolean differ(Row row, int left, int right) {
+        return row.kinds[left] == row.kinds[right] && row.hashes[left] != row.hashes[right];
     }
 
     /**

@@ -123,7 +123,7 @@ public sealed interface RaftInput {
     final class ReadRequested implements RaftInput {
         private long readId;
 
-        /** Sets the embedder's id of the read, which is returned with the answer. */
+        /** Sets the embedder's id of the read, which is returned with the response. */
         public ReadRequested set(long newReadId) {
             readId = newReadId;
             return this;

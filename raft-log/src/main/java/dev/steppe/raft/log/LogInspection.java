@@ -85,7 +85,7 @@ public record LogInspection(
      */
     public record DamagedCopy(String fileName, int fileOffset, boolean isOnly) {
         /** What is damaged, and what to do. */
-        public String sentence() {
+        public String message() {
             String what = isOnly
                     ? fileName + " is damaged, and no entry depends on it"
                     : "the " + (fileOffset == 0 ? "first" : "second") + " copy in " + fileName + " (byte " + fileOffset

@@ -333,7 +333,7 @@ public final class RaftLog implements AutoCloseable {
         return table.active().lengthBytes();
     }
 
-    /** Usual length of a new segment in bytes. */
+    /** Default length of a new segment in bytes. */
     public int segmentBytes() {
         return config.segmentBytes();
     }

@@ -79,7 +79,7 @@ public final class RaftMessageDecoder {
     private final BootstrapReplyDecoder bootstrapReply = new BootstrapReplyDecoder();
     private final ApplyLagDecoder applyLag = new ApplyLagDecoder();
     private final RemovalDecoder removal = new RemovalDecoder();
-    private final AppendRequest askCell = new AppendRequest();
+    private final AppendRequest requestCell = new AppendRequest();
     private final AppendReply replyCell = new AppendReply();
     private int bytesOffset;
     private @Nullable RaftMessage message;
@@ -158,12 +158,13 @@ public final class RaftMessageDecoder {
         }
         bytesOffset = bodyOffset + fixedBytes;
         SenderDecoder sender = appendRequest.sender();
-        askCell.from(sender.memberId(), sender.directoryId(), sender.incarnation(), sender.term())
+        requestCell
+                .from(sender.memberId(), sender.directoryId(), sender.incarnation(), sender.term())
                 .after(appendRequest.prevIndex(), appendRequest.prevTerm(), appendRequest.commitIndex())
                 .entries(appendRequest.entryTerm(), appendRequest.entryCount(), entryBytes)
                 .to(appendRequest.toIncarnation(), appendRequest.settledRaw() == YesNo.YES.value())
                 .round(appendRequest.roundId());
-        return checked(sender, askCell, isYesNo(appendRequest.settledRaw()) && isPossible(askCell));
+        return checked(sender, requestCell, isYesNo(appendRequest.settledRaw()) && isPossible(requestCell));
     }
 
     private boolean isPossible(AppendRequest request) {

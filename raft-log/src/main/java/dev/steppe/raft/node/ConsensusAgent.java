@@ -127,7 +127,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
     }
 
     /** Why and when the process is to end. */
-    private record Halt(int exitCode, String sentence, Throwable cause, long dueNs) {}
+    private record Halt(int exitCode, String message, Throwable cause, long dueNs) {}
 
     /** Monotonic time since the start of the node, so that it is never negative. */
     record NodeClock(
@@ -223,7 +223,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
         Halt due = halt;
         if (due != null && nowNs >= due.dueNs()) {
             halt = null;
-            parts.haltSwitch().halt(due.exitCode(), due.sentence(), due.cause());
+            parts.haltSwitch().halt(due.exitCode(), due.message(), due.cause());
         }
         return parts.requestQueues().proposals().drain(losingHandler, COMMAND_COUNT);
     }
@@ -547,9 +547,9 @@ final class ConsensusAgent<R> implements WakeableAgent {
         ProposalRejector.lost(parts.requestQueues().proposals().take(type - 1), reason);
     }
 
-    private void haltIf(@Nullable String sentence) {
-        if (sentence != null && !isStopped) {
-            stop(HaltSwitch.BROKEN, sentence, Invariant.broken("the replicas' states differ", sentence));
+    private void haltIf(@Nullable String message) {
+        if (message != null && !isStopped) {
+            stop(HaltSwitch.BROKEN, message, Invariant.broken("the replicas' states differ", message));
         }
     }
 
@@ -562,7 +562,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
      * A leader first asks another member to take over. Then sends nothing more, completes everything that is waiting,
      * and halts.
      */
-    private void stop(int exitCode, String sentence, Throwable cause) {
+    private void stop(int exitCode, String message, Throwable cause) {
         boolean isLastMessageDue =
                 core.role() == Role.LEADER && core.membership().voterCount() > 1;
         if (core.role() == Role.LEADER) {
@@ -576,9 +576,9 @@ final class ConsensusAgent<R> implements WakeableAgent {
         parts.executor().stop(core);
         publisher.stopped(core);
         if (isLastMessageDue) {
-            halt = new Halt(exitCode, sentence, cause, nowNs + LAST_MESSAGE_NS);
+            halt = new Halt(exitCode, message, cause, nowNs + LAST_MESSAGE_NS);
         } else {
-            parts.haltSwitch().halt(exitCode, sentence, cause);
+            parts.haltSwitch().halt(exitCode, message, cause);
         }
     }
 }

@@ -76,8 +76,8 @@ final class MessageOutbox {
             afterHardState = outgoing.afterHardState();
             afterForced = outgoing.afterForced();
             RaftMessage other = outgoing.message();
-            if (other instanceof AppendRequest otherAsk) {
-                message = request.set(otherAsk);
+            if (other instanceof AppendRequest otherRequest) {
+                message = request.set(otherRequest);
             } else if (other instanceof AppendReply otherReply) {
                 message = reply.set(otherReply);
             } else {
@@ -130,9 +130,9 @@ final class MessageOutbox {
             mailboxes.unsentMessageCount.incrementAndGet();
             return;
         }
-        Held one = free.isEmpty() ? new Held() : free.remove(free.size() - 1);
-        one.set(outgoing);
-        held.add(one);
+        Held entry = free.isEmpty() ? new Held() : free.remove(free.size() - 1);
+        entry.set(outgoing);
+        held.add(entry);
     }
 
     /** As {@link #send}, over the given link; lost if the link does not accept it now. */
@@ -168,16 +168,16 @@ final class MessageOutbox {
         int keptCount = 0;
         int heldCount = held.size();
         for (int i = 0; i < heldCount; i++) {
-            Held one = held.get(i);
-            boolean isVoid = one.message instanceof AppendRequest request && !isOfThisLeadership(request, core);
-            if (!isVoid && !mayLeave(one.message, one.afterHardState, one.afterForced, core)) {
-                held.set(keptCount++, one);
+            Held entry = held.get(i);
+            boolean isVoid = entry.message instanceof AppendRequest request && !isOfThisLeadership(request, core);
+            if (!isVoid && !mayLeave(entry.message, entry.afterHardState, entry.afterForced, core)) {
+                held.set(keptCount++, entry);
                 continue;
             }
             if (!isVoid) {
-                send(one.message, one.toMember);
+                send(entry.message, entry.toMember);
             }
-            free.add(one);
+            free.add(entry);
         }
         for (int i = heldCount - 1; i >= keptCount; i--) {
             held.remove(i);
@@ -365,14 +365,14 @@ final class MessageOutbox {
         tooLongIndex = index;
         tooLongTerm = request.term();
         tooLongCount = isNew ? 1 : tooLongCount + 1;
-        String sentence = "entry " + index + " needs a frame of " + neededBytes + " bytes, and this transport carries "
+        String message = "entry " + index + " needs a frame of " + neededBytes + " bytes, and this transport carries "
                 + frameMaxBytes + "; raise its frameMaxBytes on every member";
         if (index > request.commitIndex() && tooLongCount == TOO_LONG_MAX_COUNT) {
             mailboxes.faults.offer(
-                    new OperatingFault(sentence + ". The group continues without this server and the entry"));
+                    new OperatingFault(message + ". The group continues without this server and the entry"));
         } else if (isNew) {
             System.getLogger("dev.steppe")
-                    .log(System.Logger.Level.WARNING, sentence + ", or take a snapshot that includes the entry");
+                    .log(System.Logger.Level.WARNING, message + ", or take a snapshot that includes the entry");
         }
     }
 }

@@ -183,7 +183,7 @@ public final class NodeMailboxes {
      *
      * @param isAnswered whether a server answered at the address
      */
-    record Refusal(boolean isAnswered, String sentence) {}
+    record Refusal(boolean isAnswered, String message) {}
 
     /**
      * Term, vote and quarantine to force; {@code sequence} counts their changes from 1. {@code incarnation} is 0 while

@@ -232,11 +232,11 @@ final class NodeRecovery {
             return torn.open();
         }
         String lost = verdict instanceof RecoveryVerdict.Damaged ? String.join("; ", refusals) : "";
-        throw new OperatingFault("member " + memberId + " cannot use its directory: " + sentence(verdict)
+        throw new OperatingFault("member " + memberId + " cannot use its directory: " + message(verdict)
                 + (lost.isEmpty() ? "" : " (" + lost + ")"));
     }
 
-    private static String sentence(RecoveryVerdict verdict) {
+    private static String message(RecoveryVerdict verdict) {
         if (verdict instanceof RecoveryVerdict.Damaged damaged
                 && damaged.reason() == RecoveryVerdict.Reason.OTHER_FORMAT) {
             return "it is in a format of another version of this program; nothing was changed, start that version";

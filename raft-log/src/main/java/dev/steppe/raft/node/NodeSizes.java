@@ -47,7 +47,7 @@ record NodeSizes(int strideBytes, int runMaxBytes, int frameMaxBytes, int chunkF
     }
 
     /** Longest frame between members as long as entries are shorter than a stride. */
-    int usualFrameBytes() {
+    int defaultFrameBytes() {
         return Math.min(frameMaxBytes, RaftMessageEncoder.HEAD_MAX_BYTES + 2 * strideBytes);
     }
 

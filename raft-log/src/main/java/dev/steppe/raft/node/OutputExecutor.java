@@ -47,14 +47,14 @@ final class OutputExecutor {
     }
 
     private boolean hasSpaceInPresentLog(int length) {
-        int usualMaxBytes = mailboxes.log.presentMaxBytes();
-        if (length > usualMaxBytes) {
+        int defaultMaxBytes = mailboxes.log.presentMaxBytes();
+        if (length > defaultMaxBytes) {
             // The message comes from a member with higher limits; it is accepted if the mailbox has its full size.
-            return usualMaxBytes == mailboxes.log.messageMaxBytes()
-                    && mailboxes.log.waitingBytes() < 2L * usualMaxBytes
+            return defaultMaxBytes == mailboxes.log.messageMaxBytes()
+                    && mailboxes.log.waitingBytes() < 2L * defaultMaxBytes
                     && mailboxes.log.hasSpaceForLong(length);
         }
-        return mailboxes.log.waitingBytes() + 2L * length < 4L * usualMaxBytes;
+        return mailboxes.log.waitingBytes() + 2L * length < 4L * defaultMaxBytes;
     }
 
     /** Passes a command to the log, where it gets the next index; only after {@link #hasSpaceInLog}. */

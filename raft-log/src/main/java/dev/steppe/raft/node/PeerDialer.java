@@ -263,7 +263,7 @@ final class PeerDialer {
         }
 
         @Override
-        public void onRefused(String refusedAddress, String sentence) {
+        public void onRefused(String refusedAddress, String message) {
             isRefused = true;
             hasChanged = true;
         }

@@ -298,8 +298,8 @@ final class PeerLinks implements LinkListener, AutoCloseable {
         }
     }
 
-    private static void warn(String sentence) {
-        System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, sentence);
+    private static void warn(String message) {
+        System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, message);
     }
 
     @Override
@@ -328,13 +328,13 @@ final class PeerLinks implements LinkListener, AutoCloseable {
     }
 
     @Override
-    public void onRefused(String address, String sentence) {
-        noteRefusal(address, new NodeMailboxes.Refusal(true, sentence));
+    public void onRefused(String address, String message) {
+        noteRefusal(address, new NodeMailboxes.Refusal(true, message));
     }
 
     @Override
-    public void onUnreachable(String address, String sentence) {
-        noteRefusal(address, new NodeMailboxes.Refusal(false, sentence));
+    public void onUnreachable(String address, String message) {
+        noteRefusal(address, new NodeMailboxes.Refusal(false, message));
     }
 
     /** The transport dials again; meanwhile the status shows why a member is missing. */

@@ -23,11 +23,11 @@ final class PendingResults<R> {
     private final long[] terms;
     private long head;
     private long tail;
-    private final Answer<R>[] answers;
-    private int answerCount;
+    private final PendingResult<R>[] results;
+    private int responseCount;
 
-    /** The answer for one proposer. */
-    private static final class Answer<R> {
+    /** The response for one proposer. */
+    private static final class PendingResult<R> {
         private @Nullable ProposalListener<R> listener;
         private Outcome outcome = Outcome.NOTHING;
         private long index;
@@ -71,9 +71,9 @@ final class PendingResults<R> {
         slotIds = new int[slotCount];
         indexes = new long[slotCount];
         terms = new long[slotCount];
-        answers = new Answer[batchCount];
+        results = new PendingResult[batchCount];
         for (int i = 0; i < batchCount; i++) {
-            answers[i] = new Answer<>();
+            results[i] = new PendingResult<>();
         }
     }
 
@@ -89,25 +89,25 @@ final class PendingResults<R> {
         int slotId = leave(replica.appliedIndex(), replica.term());
         ProposalListener<R> listener = slotId < 0 ? null : queue.take(slotId);
         if (listener != null) {
-            Answer<R> answer = answers[answerCount++];
-            answer.listener = listener;
-            answer.outcome = outcome;
-            answer.index = replica.originalIndex();
-            answer.term = replica.term();
-            answer.result = replica.result();
+            PendingResult<R> response = results[responseCount++];
+            response.listener = listener;
+            response.outcome = outcome;
+            response.index = replica.originalIndex();
+            response.term = replica.term();
+            response.result = replica.result();
         }
     }
 
     /** Delivers all recorded results. */
     void deliver() {
-        for (int i = 0; i < answerCount; i++) {
+        for (int i = 0; i < responseCount; i++) {
             if (failStop.isStopped()) {
-                answers[i].abandon();
+                results[i].abandon();
             } else {
-                answers[i].deliver();
+                results[i].deliver();
             }
         }
-        answerCount = 0;
+        responseCount = 0;
     }
 
     /** A snapshot has replaced everything up to {@code index}: the results of single entries are unknown. */

@@ -26,7 +26,7 @@ final class QuarantineReport {
     void started(RaftCore core, String damage) {
         reported = core.quarantine();
         if (reported != Quarantine.NONE) {
-            events.quarantine(reported.name(), damage.isEmpty() ? sentence(core) : damage);
+            events.quarantine(reported.name(), damage.isEmpty() ? message(core) : damage);
             warn(core, damage.isEmpty() ? "" : " (" + damage + ")");
         }
     }
@@ -39,7 +39,7 @@ final class QuarantineReport {
         }
         boolean wasMissed = isMissed(reported);
         reported = now;
-        events.quarantine(now.name(), sentence(core));
+        events.quarantine(now.name(), message(core));
         if (now != Quarantine.NONE) {
             warn(core, "");
         } else if (wasMissed) {
@@ -49,7 +49,7 @@ final class QuarantineReport {
     }
 
     /** Why the member neither votes nor counts, and what to do; empty if it does. */
-    static String sentence(RaftCore core) {
+    static String message(RaftCore core) {
         if (!core.isQuarantined()) {
             return "";
         }
@@ -72,13 +72,13 @@ final class QuarantineReport {
 
     private void warn(RaftCore core, String detail) {
         if (isMissed(reported)) {
-            log(Level.WARNING, sentence(core) + detail);
+            log(Level.WARNING, message(core) + detail);
         }
     }
 
-    private void log(Level level, String sentence) {
+    private void log(Level level, String message) {
         if (!place.isEmpty()) {
-            System.getLogger("dev.steppe").log(level, "member " + memberId + " in " + place + ": " + sentence);
+            System.getLogger("dev.steppe").log(level, "member " + memberId + " in " + place + ": " + message);
         }
     }
 

@@ -174,7 +174,7 @@ public final class RaftNode<R> implements RaftServer<R> {
                 monitor,
                 new MessageOutbox.Source(cursor, outgoing),
                 new RaftMessageEncoder(config.clusterId()),
-                sizes.usualFrameBytes());
+                sizes.defaultFrameBytes());
         outgoing.base(open.log().base().index(), open.log().base().chainCrc());
         incoming.base(open.log().base().index(), open.log().base().chainCrc());
         OutputExecutor executor = new OutputExecutor(mailboxes, messageOutbox);

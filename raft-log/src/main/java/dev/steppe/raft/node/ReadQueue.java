@@ -39,7 +39,7 @@ final class ReadQueue {
     static final class Batch {
         private final int id;
         private final List<Ticket> tickets = new ArrayList<>();
-        /** Apply agent only: the index that must be applied before the answer. */
+        /** Apply agent only: the index that must be applied before the response. */
         long readIndex;
 
         Batch(int id) {

@@ -244,13 +244,13 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
                 request.totalBytes(),
                 request.offsetBytes());
         try {
-            answer(chunk, receiver.take(chunk, buffer, decoder.bytesOffset(), request.chunkBytes()));
+            respond(chunk, receiver.take(chunk, buffer, decoder.bytesOffset(), request.chunkBytes()));
         } catch (OperatingFault first) {
             fault = first;
         }
     }
 
-    private void answer(IncomingSnapshot.Chunk chunk, ChunkVerdict verdict) {
+    private void respond(IncomingSnapshot.Chunk chunk, ChunkVerdict verdict) {
         switch (verdict) {
             case WHOLE, RESUMED -> { // Answered once the file has been verified.
             }

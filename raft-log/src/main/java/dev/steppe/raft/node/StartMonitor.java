@@ -18,7 +18,7 @@ final class StartMonitor {
     private final boolean isBlank;
     private final boolean[] haveAnswered = new boolean[NodeMailboxes.MEMBER_ID_MAX + 1];
     private final boolean[] haveBegun = new boolean[NodeMailboxes.MEMBER_ID_MAX + 1];
-    /** Since when a member has been connected without an answer. */
+    /** Since when a member has been connected without a response. */
     private final long[] silentSinceNs = new long[NodeMailboxes.MEMBER_ID_MAX + 1];
 
     /** @param isBlank whether the member starts as a first voter with an empty directory */
@@ -58,17 +58,17 @@ final class StartMonitor {
             silentSinceNs[id] = UNKNOWN;
             NodeMailboxes.Refusal refusal = mailboxes.refusals.get(id);
             Reason reason = refusal == null || !refusal.isAnswered() ? Reason.NO_CONNECTION : Reason.OTHER_GROUP;
-            String sentence = refusal == null ? "no connection to member " + id + " yet" : refusal.sentence();
-            return new Awaited(id, voter.address(), reason, sentence);
+            String message = refusal == null ? "no connection to member " + id + " yet" : refusal.message();
+            return new Awaited(id, voter.address(), reason, message);
         }
         silentSinceNs[id] = silentSinceNs[id] == UNKNOWN ? nowNs : silentSinceNs[id];
         // It would have answered within a heartbeat: a member ignores every directory but the one that it knows.
         boolean isStranger = nowNs - silentSinceNs[id] > 2 * core.electionMinNs();
         if (haveBegun[id] || isStranger) {
             int ownId = core.settings().memberId();
-            String sentence = "the group of member " + id + " has begun with another data directory of member " + ownId
+            String message = "the group of member " + id + " has begun with another data directory of member " + ownId
                     + ": start with that directory, or remove member " + ownId + " and add it as a learner";
-            return new Awaited(id, voter.address(), Reason.OTHER_DIRECTORY, sentence);
+            return new Awaited(id, voter.address(), Reason.OTHER_DIRECTORY, message);
         }
         return new Awaited(
                 id, voter.address(), Reason.NO_ANSWER, "member " + id + " is connected and has not answered yet");

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the members compare their states: each reports the hash of its state at every mark to its leader, the leader
- * informs any member that differs from the majority, and that member halts; see {@code engine/docs/internals/checks.md#state}.
- * The messages bypass the core: they decide nothing in Raft, and the next mark makes up for a lost one. Members whose
- * releases compute hashes differently are compared once all use the same way.
+ * informs any member that differs from the majority, and that member halts; see
+ * {@code engine/docs/internals/checks.md#state}. The messages bypass the core: they decide nothing in Raft, and the
+ * next mark makes up for a lost one. Members whose releases compute hashes differently are compared once all use the
+ * same way.
  *
  * <p>Where commands were skipped, another member may have applied them, and the next mark may be days away. So while
  * there is a member that has skipped any, the states are compared at rest as well: every second it reports the hash at
@@ -141,10 +142,9 @@ final class StateHashChecker {
         }
         if (history.has(report.index())) {
             long hash = history.hashAt(report.index());
-            String sentence =
-                    compare(new HashReport(self.in(core.term(), core), report.index(), hash, kind.id()), core);
-            if (sentence != null) {
-                return sentence;
+            String message = compare(new HashReport(self.in(core.term(), core), report.index(), hash, kind.id()), core);
+            if (message != null) {
+                return message;
             }
         }
         return compare(report, core);
@@ -163,13 +163,13 @@ final class StateHashChecker {
             return null;
         }
         HashReport own = new HashReport(self.in(core.term(), core), appliedIndex, appliedHash, kind.id());
-        String sentence = compare(own, atRest, core);
-        if (sentence == null) {
-            sentence = compare(report, atRest, core);
+        String message = compare(own, atRest, core);
+        if (message == null) {
+            message = compare(report, atRest, core);
         }
         boolean isEqual = report.stateHash() == appliedHash || kindOf(report) != kind.id();
         isAtRestWanted = !isEqual; // Reports of the other members decide which state is right.
-        if (sentence == null && !isEqual && warnedTerm != core.term()) {
+        if (message == null && !isEqual && warnedTerm != core.term()) {
             warnedTerm = core.term();
             System.getLogger("dev.steppe")
                     .log(
@@ -178,7 +178,7 @@ final class StateHashChecker {
                                     + " differ at entry " + appliedIndex + ", as after a command that only one of them"
                                     + " has skipped; who differs from a majority of the voters will be stopped");
         }
-        return sentence;
+        return message;
     }
 
     /**
@@ -203,7 +203,7 @@ final class StateHashChecker {
         boolean isOfThisState =
                 isOfMark || (verdict.index() == reportedIndex && verdict.reportedHash() == reportedHash);
         return isOfLeader && isOfThisState
-                ? sentence(verdict.index(), verdict.reportedHash(), verdict.majorityHash())
+                ? message(verdict.index(), verdict.reportedHash(), verdict.majorityHash())
                 : null;
     }
 
@@ -230,7 +230,7 @@ final class StateHashChecker {
         for (DivergentMember odd : divergence.members()) {
             if (odd.memberId() == self.memberId()) {
                 own = divergence.hasMajority()
-                        ? sentence(divergence.index(), odd.hash(), divergence.majorityHash())
+                        ? message(divergence.index(), odd.hash(), divergence.majorityHash())
                         : "no majority has the same state at entry " + divergence.index() + ", here it has the hash "
                                 + Long.toHexString(odd.hash());
             } else if (divergence.hasMajority()) {
@@ -246,7 +246,7 @@ final class StateHashChecker {
         return own;
     }
 
-    private static String sentence(long index, long ownHash, long majorityHash) {
+    private static String message(long index, long ownHash, long majorityHash) {
         return "the state at entry " + index + " has the hash " + Long.toHexString(ownHash)
                 + " here, but a majority has " + Long.toHexString(majorityHash)
                 + "; this server is not used any more, keep its directory and find out why";

@@ -193,7 +193,7 @@ final class StatusPublisher {
                 core.snapshotIndex(),
                 core.logTerms().baseIndex() + 1,
                 progressMonitor.isRemoved(),
-                QuarantineReport.sentence(core));
+                QuarantineReport.message(core));
     }
 
     private static Broadcast broadcastOf(Latency latency) {

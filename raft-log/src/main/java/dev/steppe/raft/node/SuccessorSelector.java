@@ -143,7 +143,7 @@ final class SuccessorSelector {
         int answeringCount = membership.isVoter(self.memberId()) ? 1 : 0;
         for (int i = 0; i < membership.voterCount(); i++) {
             int id = membership.memberId(i);
-            if (id == self.memberId() || !answers(id, core) || !core.counts(id)) {
+            if (id == self.memberId() || !responds(id, core) || !core.counts(id)) {
                 continue;
             }
             answeringCount++;
@@ -154,7 +154,7 @@ final class SuccessorSelector {
         return answeringCount >= membership.majorityCount() ? best : NOBODY;
     }
 
-    private boolean answers(int id, RaftCore core) {
+    private boolean responds(int id, RaftCore core) {
         Link link = mailboxes.links.get(id);
         return link != null
                 && core.membership().admits(id, link.peer().directoryId())

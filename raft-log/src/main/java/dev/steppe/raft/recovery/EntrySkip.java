@@ -30,7 +30,7 @@ public final class EntrySkip {
      * Records durably in {@code directory} that its member does not apply {@code entry}. Repeating it changes nothing.
      *
      * @param directory of a stopped member, locked for this call
-     * @return null if it is recorded; otherwise the reason in one sentence, and nothing was changed
+     * @return null if it is recorded; otherwise the reason in a message, and nothing was changed
      * @throws OperatingFault if the directory cannot be read or written
      */
     public static @Nullable String skip(StorageDirectory directory, SkippedEntry entry) throws OperatingFault {

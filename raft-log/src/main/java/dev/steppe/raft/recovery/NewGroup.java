@@ -14,8 +14,8 @@ public record NewGroup(long clusterId, String host, int port, String askedBy, lo
     private static final int NAME_CHARS_MAX = 200;
 
     /** A group whose member keeps its id. */
-    public NewGroup(long clusterId, String host, int port, String askedBy, long askedAtMs) {
-        this(clusterId, host, port, askedBy, askedAtMs, 0);
+    public NewGroup(long clusterId, String host, int port, String requestedBy, long requestedAtMs) {
+        this(clusterId, host, port, requestedBy, requestedAtMs, 0);
     }
 
     /** Refuses cluster id 0 and an empty name. */

@@ -34,7 +34,7 @@ final class ChunkCursor {
         this.clusterId = clusterId;
     }
 
-    /** Why the file is invalid, in one sentence; null if no error was found so far. */
+    /** Why the file is invalid, in a message; null if no error was found so far. */
     @Nullable
     String refusal() {
         return refusal;

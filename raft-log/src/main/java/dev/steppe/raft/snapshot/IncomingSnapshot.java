@@ -55,7 +55,7 @@ public final class IncomingSnapshot implements AutoCloseable {
         return file != null && examination == null && chunk.isOfSameFileAs(begun) ? file.lengthBytes() : 0;
     }
 
-    /** Why the last chunk or the whole file was refused, in one sentence; null if it was not. */
+    /** Why the last chunk or the whole file was refused, in a message; null if it was not. */
     public @Nullable String refusal() {
         return refusal;
     }

@@ -31,7 +31,7 @@ public final class SnapshotHeader {
      */
     public SnapshotHeader(
             long clusterId, SnapshotPosition position, long stateHash, byte[] membership, byte[] sessions) {
-        this(clusterId, position, stateHash, membership, sessions, StateOrigin.USUAL);
+        this(clusterId, position, stateHash, membership, sessions, StateOrigin.DEFAULT);
     }
 
     /** With the given {@code origin}. */
@@ -86,7 +86,7 @@ public final class SnapshotHeader {
 
     /** The encoded header, from 0 to the limit. */
     ByteBuffer encode() {
-        int version = origin.isUsual() ? SnapshotLayout.FORMAT_WITHOUT_ORIGIN : SnapshotLayout.FORMAT_VERSION;
+        int version = origin.isDefault() ? SnapshotLayout.FORMAT_WITHOUT_ORIGIN : SnapshotLayout.FORMAT_VERSION;
         int membershipOffset = SnapshotLayout.membershipOffset(version);
         int skippedOffset = membershipOffset + membership.length + sessions.length;
         int headerBytes =
@@ -178,7 +178,7 @@ public final class SnapshotHeader {
 
     private static @Nullable StateOrigin originOf(ByteBuffer bytes, int skippedOffset) {
         if (bytes.getShort(SnapshotLayout.VERSION) == SnapshotLayout.FORMAT_WITHOUT_ORIGIN) {
-            return StateOrigin.USUAL;
+            return StateOrigin.DEFAULT;
         }
         int hashVersion = bytes.getInt(SnapshotLayout.HASH_VERSION);
         int skippedCount = bytes.getInt(SnapshotLayout.SKIPPED_COUNT);

@@ -118,7 +118,7 @@ final class SnapshotLayout {
 
     /**
      * Checks the first {@link #HEADER_FIXED_BYTES} of a file, without checksums. Returns null if this program and this
-     * group can have written it, otherwise the reason in one sentence that begins with {@code name}.
+     * group can have written it, otherwise the reason in a message that begins with {@code name}.
      */
     static @Nullable String refusalOf(String name, ByteBuffer head, long clusterId) {
         if (head.getShort(0) != MAGIC) {

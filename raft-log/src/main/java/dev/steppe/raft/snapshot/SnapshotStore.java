@@ -122,7 +122,7 @@ public final class SnapshotStore {
         return item == null || item.header == null ? 0 : item.header.position().index();
     }
 
-    /** One sentence for each invalid file, oldest first. */
+    /** One message for each invalid file, oldest first. */
     public List<String> refusals() {
         List<String> refusals = new ArrayList<>();
         for (Item item : items) {

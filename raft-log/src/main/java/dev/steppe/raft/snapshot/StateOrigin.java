@@ -17,7 +17,7 @@ public record StateOrigin(int hashVersion, boolean hasClosedSessions, List<Skipp
     public static final int SKIPPED_MAX_COUNT = 1 << 10;
 
     /** An origin that every release supports. */
-    static final StateOrigin USUAL = new StateOrigin(0, false, List.of());
+    static final StateOrigin DEFAULT = new StateOrigin(0, false, List.of());
 
     /** Keeps a copy; refuses numbers out of range. */
     public StateOrigin {
@@ -29,7 +29,7 @@ public record StateOrigin(int hashVersion, boolean hasClosedSessions, List<Skipp
     }
 
     /** Whether every release supports this origin. */
-    boolean isUsual() {
-        return equals(USUAL);
+    boolean isDefault() {
+        return equals(DEFAULT);
     }
 }

@@ -24,9 +24,9 @@ final class Frame {
 
     private Frame() {}
 
-    private static int compare(Frame one, Frame other) {
-        int order = Long.compare(one.arrivalNs, other.arrivalNs);
-        return order != 0 ? order : Long.compare(one.sequence, other.sequence);
+    private static int compare(Frame left, Frame right) {
+        int order = Long.compare(left.arrivalNs, right.arrivalNs);
+        return order != 0 ? order : Long.compare(left.sequence, right.sequence);
     }
 
     /** The unused frames of one network. */

@@ -276,7 +276,7 @@ final class TcpConnection implements Link, FrameSink {
         TlsHandler.Verdict verdict = passed.judge(done, transport.self(), role.policy());
         if (verdict instanceof TlsHandler.Verdict.Refused refused) {
             transport.counters().countUntrusted();
-            refuse(refused.cause(), LinkDown.Cause.UNTRUSTED, refused.sentence());
+            refuse(refused.cause(), LinkDown.Cause.UNTRUSTED, refused.message());
         } else if (state == State.TLS_HANDSHAKE) {
             startHandshake(((TlsHandler.Verdict.Open) verdict).name());
         }
@@ -335,8 +335,8 @@ final class TcpConnection implements Link, FrameSink {
         if (kind == FrameLayout.DATA && length > 0) {
             return role.listener().onFrame(this, buffer, offset, length) ? Verdict.TAKEN : Verdict.BACK_PRESSURED;
         }
-        boolean isAnswer = kind == FrameLayout.UNSUPPORTED && peerVersion >= BuildVersions.UNSUPPORTED_SINCE;
-        if (isAnswer && length > 0 && length <= FrameLayout.UNSUPPORTED_MAX_BYTES) {
+        boolean isResponse = kind == FrameLayout.UNSUPPORTED && peerVersion >= BuildVersions.UNSUPPORTED_SINCE;
+        if (isResponse && length > 0 && length <= FrameLayout.UNSUPPORTED_MAX_BYTES) {
             transport.counters().countUnsupported();
             role.listener().onUnsupported(this, buffer, offset, length);
             return Verdict.TAKEN;
@@ -392,9 +392,9 @@ final class TcpConnection implements Link, FrameSink {
     }
 
     @Override
-    public void onBadFrame(String sentence) {
+    public void onBadFrame(String message) {
         transport.counters().countBadFrame();
-        refuse(LinkAudit.Cause.BAD_FRAME, LinkDown.Cause.BAD_FRAME, sentence);
+        refuse(LinkAudit.Cause.BAD_FRAME, LinkDown.Cause.BAD_FRAME, message);
     }
 
     void onPause() {
@@ -479,15 +479,15 @@ final class TcpConnection implements Link, FrameSink {
         receivedNs = nowNs;
     }
 
-    private void refuse(LinkAudit.Cause cause, LinkDown.Cause down, String sentence) {
+    private void refuse(LinkAudit.Cause cause, LinkDown.Cause down, String message) {
         if (state != State.CLOSED) {
-            transport.audit(cause, role.address(), sentence, handler == null ? "" : handler.fingerprint());
-            end(down, sentence);
+            transport.audit(cause, role.address(), message, handler == null ? "" : handler.fingerprint());
+            end(down, message);
         }
     }
 
     /** The only way to end the connection. Notifies listener, dialler and audit once. */
-    void end(LinkDown.Cause cause, String sentence) {
+    void end(LinkDown.Cause cause, String message) {
         if (state == State.CLOSED) {
             return;
         }
@@ -507,11 +507,11 @@ final class TcpConnection implements Link, FrameSink {
             dialer.ended();
         }
         if (wasUp) {
-            role.listener().onDown(this, new LinkDown(cause, sentence));
+            role.listener().onDown(this, new LinkDown(cause, message));
         } else if (!isReached) {
-            role.listener().onUnreachable(role.address(), sentence);
+            role.listener().onUnreachable(role.address(), message);
         } else {
-            role.listener().onRefused(role.address(), sentence);
+            role.listener().onRefused(role.address(), message);
         }
     }
 

@@ -88,7 +88,7 @@ final class TcpDialer implements Transport.Dialling {
 
     /**
      * The first address that was not tried yet. Remembered by address and not by position, because many name servers
-     * change the order with every answer.
+     * change the order with every response.
      */
     private InetAddress next(List<InetAddress> found) {
         if (triedAddresses.containsAll(found)) {
@@ -104,10 +104,10 @@ final class TcpDialer implements Transport.Dialling {
 
     /** The address cannot be reached: reported to the audit at the first failure, and when the reason changes. */
     private void nowhere(Throwable cause) {
-        String sentence = String.valueOf(cause.getMessage());
-        if (!closed && !sentence.equals(audited[addressOrdinal])) {
-            audited[addressOrdinal] = sentence;
-            transport.audit(LinkAudit.Cause.ADDRESS, role.address(), sentence, "");
+        String message = String.valueOf(cause.getMessage());
+        if (!closed && !message.equals(audited[addressOrdinal])) {
+            audited[addressOrdinal] = message;
+            transport.audit(LinkAudit.Cause.ADDRESS, role.address(), message, "");
         }
         unreachable(cause);
     }
@@ -154,12 +154,12 @@ final class TcpDialer implements Transport.Dialling {
 
     private void unreachable(Throwable cause) {
         String address = role.address();
-        String sentence = "cannot connect to " + address + ": " + reason(cause);
+        String message = "cannot connect to " + address + ": " + reason(cause);
         if (connection != null) {
-            connection.end(LinkDown.Cause.FAULT, sentence);
+            connection.end(LinkDown.Cause.FAULT, message);
         } else if (!waiting && !closed) {
             ended();
-            listener.onUnreachable(address, sentence);
+            listener.onUnreachable(address, message);
         }
     }
 

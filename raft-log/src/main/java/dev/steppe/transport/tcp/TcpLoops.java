@@ -220,9 +220,9 @@ public final class TcpLoops implements Carrier, AutoCloseable {
     }
 
     void halt(Throwable cause) {
-        String sentence = "the event loop of a lane failed: " + cause;
-        haltSwitch.halt(HaltSwitch.BROKEN, sentence, cause);
-        servers.forEach(server -> server.halt(HaltSwitch.BROKEN, sentence, cause));
+        String message = "the event loop of a lane failed: " + cause;
+        haltSwitch.halt(HaltSwitch.BROKEN, message, cause);
+        servers.forEach(server -> server.halt(HaltSwitch.BROKEN, message, cause));
     }
 
     /** Also triggers {@code server} when this loop fails, until the returned task is run. Any thread. */

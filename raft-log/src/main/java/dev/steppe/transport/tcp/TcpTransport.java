@@ -252,8 +252,8 @@ public final class TcpTransport implements Transport {
         return connection;
     }
 
-    void audit(LinkAudit.Cause cause, String address, String sentence, String fingerprint) {
-        audit.onRefusal(new LinkAudit.Refusal(config.lane(), address, cause, sentence, fingerprint));
+    void audit(LinkAudit.Cause cause, String address, String message, String fingerprint) {
+        audit.onRefusal(new LinkAudit.Refusal(config.lane(), address, cause, message, fingerprint));
     }
 
     /** Why a peer with this identity is refused for its incarnation; empty if none of its links is newer. */

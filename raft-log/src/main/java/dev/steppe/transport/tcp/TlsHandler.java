@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the event loop; only the flag that the connection has ended is also read by the handshake thread.
  */
 final class TlsHandler {
-    private static final int SENTENCE_MAX_COUNT = 200;
+    private static final int MESSAGE_MAX_COUNT = 200;
     private static final long FAREWELL_MAX_MS = 500;
 
     private final TlsCredentials credentials;
@@ -55,7 +55,7 @@ final class TlsHandler {
         record Open(PeerName name) implements Verdict {}
 
         /** The connection ends here. */
-        record Refused(LinkAudit.Cause cause, String sentence) implements Verdict {}
+        record Refused(LinkAudit.Cause cause, String message) implements Verdict {}
     }
 
     /**
@@ -171,7 +171,7 @@ final class TlsHandler {
         String text = cause == null ? "" : cause.getMessage();
         String message = cause != null && text == null ? cause.getClass().getSimpleName() : String.valueOf(text);
         String plain = message.replaceAll("[^ -~]", "?");
-        return plain.length() <= SENTENCE_MAX_COUNT ? plain : plain.substring(0, SENTENCE_MAX_COUNT);
+        return plain.length() <= MESSAGE_MAX_COUNT ? plain : plain.substring(0, MESSAGE_MAX_COUNT);
     }
 
     /**

@@ -109,13 +109,13 @@ public final class CertificateCheck {
                     .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
             return result.getTrustAnchor().getTrustedCert();
         } catch (CertPathValidatorException e) {
-            throw new NotProved(sentence(e.getReason()), e);
+            throw new NotProved(message(e.getReason()), e);
         } catch (GeneralSecurityException e) {
             throw new NotProved("cannot be checked", e);
         }
     }
 
-    private static String sentence(CertPathValidatorException.Reason reason) {
+    private static String message(CertPathValidatorException.Reason reason) {
         if (reason == BasicReason.EXPIRED) {
             return "has expired, or one that it is signed with";
         }
@@ -192,7 +192,7 @@ public final class CertificateCheck {
         }
     }
 
-    /** Part of a sentence: what is wrong with the certificate. Never leaves this class. */
+    /** Part of a message: what is wrong with the certificate. Never leaves this class. */
     private static final class NotProved extends Exception {
         private static final long serialVersionUID = 1L;
 

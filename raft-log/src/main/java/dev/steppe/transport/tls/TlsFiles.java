@@ -71,8 +71,9 @@ record TlsFiles(
             KeyStore trust = keyStore(stores.trustStore(), password);
             List<X509Certificate> authorities = new ArrayList<>();
             for (String alias : sortedAliases(trust)) {
-                if (trust.isCertificateEntry(alias) && trust.getCertificate(alias) instanceof X509Certificate one) {
-                    authorities.add(one);
+                if (trust.isCertificateEntry(alias)
+                        && trust.getCertificate(alias) instanceof X509Certificate certificate) {
+                    authorities.add(certificate);
                 }
             }
             KeyStore own = keyStore(stores.keyStore(), password);
@@ -159,10 +160,10 @@ record TlsFiles(
     private static List<X509Certificate> x509(Collection<? extends Certificate> certificates) throws OperatingFault {
         List<X509Certificate> found = new ArrayList<>();
         for (Certificate certificate : certificates) {
-            if (!(certificate instanceof X509Certificate one)) {
+            if (!(certificate instanceof X509Certificate x509)) {
                 throw new OperatingFault("a certificate is of another kind than X.509: " + certificate.getType());
             }
-            found.add(one);
+            found.add(x509);
         }
         return List.copyOf(found);
     }
@@ -174,8 +175,8 @@ record TlsFiles(
         List<X509CRL> found = new ArrayList<>();
         byte[] bytes = bytes(config.revocations().get());
         for (CRL list : CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(bytes))) {
-            if (list instanceof X509CRL one) {
-                found.add(one);
+            if (list instanceof X509CRL certificate) {
+                found.add(certificate);
             }
         }
         return List.copyOf(found);

@@ -28,119 +28,119 @@ class BootstrapRulesTest {
                 new Sender(memberId, directoryId, 7, term), DIRECTORY, INCARNATION, requestId, isEmpty);
     }
 
-    private static OneCore seesAllEmpty(OneCore one, long requestId) {
-        return one.receives(replies(2, 20, 0, requestId, true)).receives(replies(3, 30, 0, requestId, true));
+    private static OneCore seesAllEmpty(OneCore server, long requestId) {
+        return server.receives(replies(2, 20, 0, requestId, true)).receives(replies(3, 30, 0, requestId, true));
     }
 
-    private static long receivesRequest(OneCore one) {
-        return one.messageTo(2, BootstrapRequest.class).requestId();
+    private static long receivesRequest(OneCore server) {
+        return server.messageTo(2, BootstrapRequest.class).requestId();
     }
 
     @Test
     void sendsRequestsToAllVotersAtOnceAndRepeatsThem() {
-        OneCore one = blank(3);
-        assertEquals(1, receivesRequest(one));
-        assertEquals(1, one.messageTo(3, BootstrapRequest.class).requestId());
-        one.receives(replies(2, 20, 0, 1, true)).waits(OneCore.TIMES.heartbeatNs());
-        assertEquals(1, receivesRequest(one), "the same look until all have answered");
+        OneCore server = blank(3);
+        assertEquals(1, receivesRequest(server));
+        assertEquals(1, server.messageTo(3, BootstrapRequest.class).requestId());
+        server.receives(replies(2, 20, 0, 1, true)).waits(OneCore.TIMES.heartbeatNs());
+        assertEquals(1, receivesRequest(server), "the same look until all have answered");
     }
 
     @Test
     void countsAfterTwoRoundsWithAllVoters() {
-        OneCore one = seesAllEmpty(blank(3), 1);
-        assertTrue(one.core.isQuarantined(), "once is not enough");
-        assertEquals(2, receivesRequest(one));
-        one.receives(replies(2, 20, 0, 2, true));
-        assertTrue(one.core.isQuarantined(), "a majority is not enough");
-        one.receives(replies(3, 30, 0, 2, true));
-        assertTrue(one.output.isHealing());
-        assertTrue(one.core.isQuarantined(), "not before it is forced");
-        one.forcesHardState();
-        assertFalse(one.core.isQuarantined());
-        assertEquals(0, one.core.term());
-        assertTrue(one.leads().core.role() == Role.LEADER);
+        OneCore server = seesAllEmpty(blank(3), 1);
+        assertTrue(server.core.isQuarantined(), "once is not enough");
+        assertEquals(2, receivesRequest(server));
+        server.receives(replies(2, 20, 0, 2, true));
+        assertTrue(server.core.isQuarantined(), "a majority is not enough");
+        server.receives(replies(3, 30, 0, 2, true));
+        assertTrue(server.output.isHealing());
+        assertTrue(server.core.isQuarantined(), "not before it is forced");
+        server.forcesHardState();
+        assertFalse(server.core.isQuarantined());
+        assertEquals(0, server.core.term());
+        assertTrue(server.leads().core.role() == Role.LEADER);
     }
 
     @Test
     void neitherVotesNorStartsElectionsBefore() {
-        OneCore one = blank(3);
-        assertFalse(one.receives(voteRequest(2, 5, false, 0, 0)).granted());
-        assertFalse(one.receives(voteRequest(2, 5, false, 9, 4)).granted(), "not even for more");
-        one.waits(3 * OneCore.TIMES.electionMaxNs());
-        assertEquals(Role.FOLLOWER, one.core.role());
+        OneCore server = blank(3);
+        assertFalse(server.receives(voteRequest(2, 5, false, 0, 0)).granted());
+        assertFalse(server.receives(voteRequest(2, 5, false, 9, 4)).granted(), "not even for more");
+        server.waits(3 * OneCore.TIMES.electionMaxNs());
+        assertEquals(Role.FOLLOWER, server.core.role());
     }
 
     /** Another member may have entries that this one acknowledged in a directory that it has lost. */
     @Test
     void startsAgainWhenAnyVoterHasEntries() {
-        OneCore one = seesAllEmpty(blank(3), 1);
-        one.receives(replies(2, 20, 0, 2, true))
+        OneCore server = seesAllEmpty(blank(3), 1);
+        server.receives(replies(2, 20, 0, 2, true))
                 .receives(replies(3, 30, 4, 2, false))
                 .receives(replies(3, 30, 4, 2, true));
-        assertTrue(one.core.isQuarantined());
-        one.waits(OneCore.TIMES.heartbeatNs());
-        assertEquals(3, receivesRequest(one));
-        seesAllEmpty(one, 3);
-        assertTrue(one.core.isQuarantined(), "the look before is forgotten");
+        assertTrue(server.core.isQuarantined());
+        server.waits(OneCore.TIMES.heartbeatNs());
+        assertEquals(3, receivesRequest(server));
+        seesAllEmpty(server, 3);
+        assertTrue(server.core.isQuarantined(), "the look before is forgotten");
     }
 
     /** A directory that was wiped between the rounds need not have been empty in between. */
     @Test
     void needsBothRoundsFromTheSameDirectories() {
-        OneCore one = seesAllEmpty(blank(3), 1);
-        one.receives(replies(2, 20, 0, 2, true)).receives(replies(3, 31, 0, 2, true));
-        assertTrue(one.core.isQuarantined());
-        one.receives(replies(2, 20, 0, 3, true)).receives(replies(3, 31, 0, 3, true));
-        assertEquals(Quarantine.NONE, one.output.hardQuarantine());
+        OneCore server = seesAllEmpty(blank(3), 1);
+        server.receives(replies(2, 20, 0, 2, true)).receives(replies(3, 31, 0, 2, true));
+        assertTrue(server.core.isQuarantined());
+        server.receives(replies(2, 20, 0, 3, true)).receives(replies(3, 31, 0, 3, true));
+        assertEquals(Quarantine.NONE, server.output.hardQuarantine());
     }
 
     @Test
     void acceptsOnlyRepliesToItsOwnRequests() {
-        OneCore one = seesAllEmpty(blank(3), 1);
+        OneCore server = seesAllEmpty(blank(3), 1);
         Sender two = new Sender(2, 20, 7, 0);
-        one.receives(new BootstrapReply(two, DIRECTORY + 1, INCARNATION, 2, true));
-        one.receives(new BootstrapReply(two, DIRECTORY, INCARNATION - 1, 2, true));
-        one.receives(new BootstrapReply(two, DIRECTORY, INCARNATION, 1, true));
-        one.receives(replies(4, 40, 0, 2, true)).receives(replies(3, 30, 0, 2, true));
-        assertTrue(one.core.isQuarantined());
-        assertEquals(0, one.output.hardSequence());
+        server.receives(new BootstrapReply(two, DIRECTORY + 1, INCARNATION, 2, true));
+        server.receives(new BootstrapReply(two, DIRECTORY, INCARNATION - 1, 2, true));
+        server.receives(new BootstrapReply(two, DIRECTORY, INCARNATION, 1, true));
+        server.receives(replies(4, 40, 0, 2, true)).receives(replies(3, 30, 0, 2, true));
+        assertTrue(server.core.isQuarantined());
+        assertEquals(0, server.output.hardSequence());
     }
 
     /** A vote of a lost directory may be on its way to the member that reported that term. */
     @Test
     void votesOnlyInTermsAfterEveryReportedOne() {
-        OneCore one = blank(3).receives(replies(2, 20, 6, 1, true)).receives(replies(3, 30, 2, 1, true));
-        one.receives(replies(2, 20, 6, 2, true)).receives(replies(3, 30, 2, 2, true));
-        assertEquals(7, one.core.term());
-        assertEquals(CoreSettings.NOBODY, one.core.votedFor());
-        one.forcesHardState();
-        assertFalse(one.receives(voteRequest(2, 6, false, 0, 0)).granted());
-        assertTrue(one.receives(voteRequest(2, 7, false, 0, 0)).granted());
+        OneCore server = blank(3).receives(replies(2, 20, 6, 1, true)).receives(replies(3, 30, 2, 1, true));
+        server.receives(replies(2, 20, 6, 2, true)).receives(replies(3, 30, 2, 2, true));
+        assertEquals(7, server.core.term());
+        assertEquals(CoreSettings.NOBODY, server.core.votedFor());
+        server.forcesHardState();
+        assertFalse(server.receives(voteRequest(2, 6, false, 0, 0)).granted());
+        assertTrue(server.receives(voteRequest(2, 7, false, 0, 0)).granted());
     }
 
     @Test
     void stopsOnceItHasReceivedEntries() {
-        OneCore one = seesAllEmpty(blank(3), 1);
-        one.receives(withEntries(append(2, 1, 0, 0), 1, 1));
-        seesAllEmpty(one, 2);
-        assertTrue(one.core.isQuarantined());
-        one.waits(OneCore.TIMES.heartbeatNs());
-        assertNull(one.messageTo(2, BootstrapRequest.class));
+        OneCore server = seesAllEmpty(blank(3), 1);
+        server.receives(withEntries(append(2, 1, 0, 0), 1, 1));
+        seesAllEmpty(server, 2);
+        assertTrue(server.core.isQuarantined());
+        server.waits(OneCore.TIMES.heartbeatNs());
+        assertNull(server.messageTo(2, BootstrapRequest.class));
     }
 
     @Test
     void isDoneAtOnceAlone() {
-        OneCore one = blank(1).step(RaftInput.Signal.TIME_PASSED);
-        assertTrue(one.output.isHealing());
-        one.forcesHardState();
-        assertFalse(one.core.isQuarantined());
+        OneCore server = blank(1).step(RaftInput.Signal.TIME_PASSED);
+        assertTrue(server.output.isHealing());
+        server.forcesHardState();
+        assertFalse(server.core.isQuarantined());
     }
 
     /** Only a voter without entries that is not quarantined, or only because it is blank, reports an empty log. */
     @Test
     void reportsWhetherTheLogIsEmpty() {
-        Sender asker = new Sender(2, 20, 7, 0);
-        BootstrapRequest request = new BootstrapRequest(asker, 5);
+        Sender requester = new Sender(2, 20, 7, 0);
+        BootstrapRequest request = new BootstrapRequest(requester, 5);
         BootstrapReply reply = blank(3).receives(request).messageTo(2, BootstrapReply.class);
         assertEquals(new BootstrapReply(new Sender(1, DIRECTORY, INCARNATION, 0), 20, 7, 5, true), reply);
         assertTrue(new OneCore(3, 4)
@@ -165,13 +165,13 @@ class BootstrapRulesTest {
     /** As after damage: a leader that was elected without it has restored it, and old votes have expired. */
     @Test
     void countsOnceALeaderHasRestoredIt() {
-        OneCore one = blank(3);
-        one.receives(withEntries(append(2, 3, 0, 0).to(INCARNATION, true), 3, 1))
+        OneCore server = blank(3);
+        server.receives(withEntries(append(2, 3, 0, 0).to(INCARNATION, true), 3, 1))
                 .forces(1);
-        one.receives(append(2, 3, 1, 3).to(INCARNATION, true));
-        assertTrue(one.core.isQuarantined(), "votes of the directory that went may be under way");
-        one.nowNs += 2 * OneCore.TIMES.electionMaxNs();
-        one.receives(append(2, 3, 1, 3).to(INCARNATION, true));
-        assertEquals(Quarantine.NONE, one.output.hardQuarantine());
+        server.receives(append(2, 3, 1, 3).to(INCARNATION, true));
+        assertTrue(server.core.isQuarantined(), "votes of the directory that went may be under way");
+        server.nowNs += 2 * OneCore.TIMES.electionMaxNs();
+        server.receives(append(2, 3, 1, 3).to(INCARNATION, true));
+        assertEquals(Quarantine.NONE, server.output.hardQuarantine());
     }
 }

@@ -23,19 +23,19 @@ class ElectionRulesTest {
 
     @Test
     void staysQuietBeforeTheShortestTimeOut() {
-        OneCore one = new OneCore(3, 4, 1, 4).waits(MIN_NS - 1);
-        assertEquals(Role.FOLLOWER, one.core.role());
-        assertTrue(one.core.nextDeadlineNs() >= 10_000 + MIN_NS);
-        assertTrue(one.core.nextDeadlineNs() < 10_000 + MAX_NS);
+        OneCore server = new OneCore(3, 4, 1, 4).waits(MIN_NS - 1);
+        assertEquals(Role.FOLLOWER, server.core.role());
+        assertTrue(server.core.nextDeadlineNs() >= 10_000 + MIN_NS);
+        assertTrue(server.core.nextDeadlineNs() < 10_000 + MAX_NS);
     }
 
     @Test
     void requestsPreVotesWithoutRaisingItsTerm() {
-        OneCore one = new OneCore(3, 4, 1, 4).waits(MAX_NS);
-        assertEquals(Role.PRE_CANDIDATE, one.core.role());
-        assertEquals(4, one.core.term());
-        assertEquals(0, one.output.hardSequence());
-        VoteRequest request = (VoteRequest) one.messageTo(3);
+        OneCore server = new OneCore(3, 4, 1, 4).waits(MAX_NS);
+        assertEquals(Role.PRE_CANDIDATE, server.core.role());
+        assertEquals(4, server.core.term());
+        assertEquals(0, server.output.hardSequence());
+        VoteRequest request = (VoteRequest) server.messageTo(3);
         assertTrue(request.preVote());
         assertEquals(2, request.lastIndex());
         assertEquals(4, request.lastTerm());
@@ -43,19 +43,19 @@ class ElectionRulesTest {
 
     @Test
     void delaysVoteRequestsUntilTermAndOwnVoteAreForced() {
-        OneCore one = new OneCore(3, 4, 1, 4).startsElection();
-        assertEquals(5, one.output.hardTerm());
-        assertEquals(1, one.output.hardVotedFor());
-        assertEquals(one.output.hardSequence(), one.outgoingTo(2).afterHardState());
-        assertNotEquals(0, one.output.hardSequence());
+        OneCore server = new OneCore(3, 4, 1, 4).startsElection();
+        assertEquals(5, server.output.hardTerm());
+        assertEquals(1, server.output.hardVotedFor());
+        assertEquals(server.output.hardSequence(), server.outgoingTo(2).afterHardState());
+        assertNotEquals(0, server.output.hardSequence());
     }
 
     @Test
     void countsItsOwnVoteOnlyOnceItIsForced() {
-        OneCore one = new OneCore(1, 0).waits(0);
-        assertEquals(Role.CANDIDATE, one.core.role());
-        one.forcesHardState();
-        assertEquals(Role.LEADER, one.core.role());
+        OneCore server = new OneCore(1, 0).waits(0);
+        assertEquals(Role.CANDIDATE, server.core.role());
+        server.forcesHardState();
+        assertEquals(Role.LEADER, server.core.role());
         OneCore ofThree = new OneCore(3, 4, 1, 4).startsElection();
         long sequence = ofThree.output.hardSequence();
         VoteRequest request = (VoteRequest) ofThree.messageTo(2);
@@ -67,43 +67,43 @@ class ElectionRulesTest {
 
     @Test
     void ignoresAForceOfAnEarlierTermWhileItsOwnVoteIsUnforced() {
-        OneCore one = new OneCore(3, 4, 1, 4).receives(voteRequest(2, 6, false, 2, 4));
-        long earlier = one.output.hardSequence();
-        one.startsElection();
-        VoteRequest request = (VoteRequest) one.messageTo(2);
-        one.step(new RaftInput.HardStateForced(earlier));
-        one.receives(reply(2, 7, OneCore.INCARNATION, request.ballotId(), true));
-        assertEquals(Role.CANDIDATE, one.core.role());
+        OneCore server = new OneCore(3, 4, 1, 4).receives(voteRequest(2, 6, false, 2, 4));
+        long earlier = server.output.hardSequence();
+        server.startsElection();
+        VoteRequest request = (VoteRequest) server.messageTo(2);
+        server.step(new RaftInput.HardStateForced(earlier));
+        server.receives(reply(2, 7, OneCore.INCARNATION, request.ballotId(), true));
+        assertEquals(Role.CANDIDATE, server.core.role());
     }
 
     @Test
     void appendsAnEmptyEntryOfItsTermFirst() {
-        OneCore one = new OneCore(3, 4, 1, 4).leads();
-        assertEquals(AppendSource.NO_OP, one.output.appendSource());
-        assertEquals(3, one.output.appendFirstIndex());
-        assertEquals(5, one.output.appendTerm());
-        assertTrue(one.output.roleChanged());
+        OneCore server = new OneCore(3, 4, 1, 4).leads();
+        assertEquals(AppendSource.NO_OP, server.output.appendSource());
+        assertEquals(3, server.output.appendFirstIndex());
+        assertEquals(5, server.output.appendTerm());
+        assertTrue(server.output.roleChanged());
     }
 
     @Test
     void countsNoVoteTwice() {
-        OneCore one = new OneCore(5, 4, 1, 4).startsElection();
-        VoteRequest request = (VoteRequest) one.messageTo(2);
-        one.forcesHardState();
+        OneCore server = new OneCore(5, 4, 1, 4).startsElection();
+        VoteRequest request = (VoteRequest) server.messageTo(2);
+        server.forcesHardState();
         VoteReply vote = reply(2, 5, OneCore.INCARNATION, request.ballotId(), true);
-        one.receives(vote).receives(vote).receives(vote);
-        assertEquals(Role.CANDIDATE, one.core.role());
+        server.receives(vote).receives(vote).receives(vote);
+        assertEquals(Role.CANDIDATE, server.core.role());
     }
 
     @Test
     void ignoresVotesOfAnotherRoundOrIncarnationOrOfANonMember() {
-        OneCore one = new OneCore(3, 4, 1, 4).startsElection();
-        VoteRequest request = (VoteRequest) one.messageTo(2);
-        one.forcesHardState();
-        one.receives(reply(2, 5, OneCore.INCARNATION, request.ballotId() - 1, true));
-        one.receives(reply(2, 5, OneCore.INCARNATION - 1, request.ballotId(), true));
-        one.receives(reply(9, 5, OneCore.INCARNATION, request.ballotId(), true));
-        assertEquals(Role.CANDIDATE, one.core.role());
+        OneCore server = new OneCore(3, 4, 1, 4).startsElection();
+        VoteRequest request = (VoteRequest) server.messageTo(2);
+        server.forcesHardState();
+        server.receives(reply(2, 5, OneCore.INCARNATION, request.ballotId() - 1, true));
+        server.receives(reply(2, 5, OneCore.INCARNATION - 1, request.ballotId(), true));
+        server.receives(reply(9, 5, OneCore.INCARNATION, request.ballotId(), true));
+        assertEquals(Role.CANDIDATE, server.core.role());
     }
 
     /**
@@ -111,11 +111,11 @@ class ElectionRulesTest {
      */
     @Test
     void ignoresVotesFromBeforeASuspension() {
-        OneCore one = new OneCore(3, 4, 1, 4).startsElection();
-        VoteRequest request = (VoteRequest) one.messageTo(2);
-        one.forcesHardState().step(RaftInput.Signal.SUSPENDED);
-        one.receives(reply(2, 5, OneCore.INCARNATION, request.ballotId(), true));
-        assertEquals(Role.CANDIDATE, one.core.role());
+        OneCore server = new OneCore(3, 4, 1, 4).startsElection();
+        VoteRequest request = (VoteRequest) server.messageTo(2);
+        server.forcesHardState().step(RaftInput.Signal.SUSPENDED);
+        server.receives(reply(2, 5, OneCore.INCARNATION, request.ballotId(), true));
+        assertEquals(Role.CANDIDATE, server.core.role());
     }
 
     @Test
@@ -140,40 +140,40 @@ class ElectionRulesTest {
 
     @Test
     void repeatsItsVoteButGrantsNoOther() {
-        OneCore one = new OneCore(3, 4, 1, 4).receives(voteRequest(2, 5, false, 2, 4));
-        long sequence = one.output.hardSequence();
-        assertTrue(one.receives(voteRequest(2, 5, false, 2, 4)).granted());
-        assertEquals(sequence, one.outgoingTo(2).afterHardState());
-        assertFalse(one.receives(voteRequest(3, 5, false, 2, 4)).granted());
+        OneCore server = new OneCore(3, 4, 1, 4).receives(voteRequest(2, 5, false, 2, 4));
+        long sequence = server.output.hardSequence();
+        assertTrue(server.receives(voteRequest(2, 5, false, 2, 4)).granted());
+        assertEquals(sequence, server.outgoingTo(2).afterHardState());
+        assertFalse(server.receives(voteRequest(3, 5, false, 2, 4)).granted());
     }
 
     @Test
     void delaysItsVoteUntilItIsForced() {
-        OneCore one = new OneCore(3, 4, 1, 4).receives(voteRequest(2, 5, false, 2, 4));
-        assertTrue(one.granted());
-        assertNotEquals(0, one.output.hardSequence());
-        assertEquals(one.output.hardSequence(), one.outgoingTo(2).afterHardState());
+        OneCore server = new OneCore(3, 4, 1, 4).receives(voteRequest(2, 5, false, 2, 4));
+        assertTrue(server.granted());
+        assertNotEquals(0, server.output.hardSequence());
+        assertEquals(server.output.hardSequence(), server.outgoingTo(2).afterHardState());
     }
 
     @Test
     void restartsItsTimerOnlyWhenItGrantsAVote() {
-        OneCore one = new OneCore(3, 4, 1, 4);
-        long first = one.core.nextDeadlineNs();
-        one.nowNs += MIN_NS / 2;
-        one.receives(voteRequest(2, 5, false, 1, 4));
-        assertEquals(first, one.core.nextDeadlineNs());
-        one.nowNs = first - 1;
-        one.receives(voteRequest(3, 5, false, 2, 4));
-        assertTrue(one.core.nextDeadlineNs() >= one.nowNs + MIN_NS);
+        OneCore server = new OneCore(3, 4, 1, 4);
+        long first = server.core.nextDeadlineNs();
+        server.nowNs += MIN_NS / 2;
+        server.receives(voteRequest(2, 5, false, 1, 4));
+        assertEquals(first, server.core.nextDeadlineNs());
+        server.nowNs = first - 1;
+        server.receives(voteRequest(3, 5, false, 2, 4));
+        assertTrue(server.core.nextDeadlineNs() >= server.nowNs + MIN_NS);
     }
 
     @Test
     void drawsAnotherTimeOutForEachAttempt() {
-        OneCore one = new OneCore(3, 4, 1, 4);
+        OneCore server = new OneCore(3, 4, 1, 4);
         long distinct = IntStream.range(0, 20)
                 .mapToLong(i -> {
-                    one.waits(MAX_NS);
-                    return one.core.nextDeadlineNs() - one.nowNs;
+                    server.waits(MAX_NS);
+                    return server.core.nextDeadlineNs() - server.nowNs;
                 })
                 .distinct()
                 .count();
@@ -182,52 +182,52 @@ class ElectionRulesTest {
 
     @Test
     void refusesVotesWhileItHearsALeader() {
-        OneCore one = new OneCore(3, 4, 1, 4).receives(append(2, 4, 2, 4));
-        one.nowNs += MIN_NS - 1;
-        assertFalse(one.receives(voteRequest(3, 4, true, 9, 4)).granted());
-        assertFalse(one.receives(voteRequest(3, 9, false, 9, 4)).granted());
-        assertEquals(4, one.core.term());
-        one.nowNs += 1;
-        assertTrue(one.receives(voteRequest(3, 4, true, 9, 4)).granted());
+        OneCore server = new OneCore(3, 4, 1, 4).receives(append(2, 4, 2, 4));
+        server.nowNs += MIN_NS - 1;
+        assertFalse(server.receives(voteRequest(3, 4, true, 9, 4)).granted());
+        assertFalse(server.receives(voteRequest(3, 9, false, 9, 4)).granted());
+        assertEquals(4, server.core.term());
+        server.nowNs += 1;
+        assertTrue(server.receives(voteRequest(3, 4, true, 9, 4)).granted());
     }
 
     @Test
     void votesAtOnceWhenTheLeaderItselfRequestsVotes() {
-        OneCore one = new OneCore(3, 4, 1, 4).receives(append(2, 4, 2, 4));
-        assertTrue(one.receives(voteRequest(2, 4, true, 2, 4)).granted());
+        OneCore server = new OneCore(3, 4, 1, 4).receives(append(2, 4, 2, 4));
+        assertTrue(server.receives(voteRequest(2, 4, true, 2, 4)).granted());
     }
 
     @Test
     void changesNothingInAPreVote() {
-        OneCore one = new OneCore(3, 4, 1, 4);
-        long before = one.core.stateHash();
-        assertTrue(one.receives(voteRequest(2, 8, true, 2, 4)).granted());
-        assertEquals(before, one.core.stateHash());
+        OneCore server = new OneCore(3, 4, 1, 4);
+        long before = server.core.stateHash();
+        assertTrue(server.receives(voteRequest(2, 8, true, 2, 4)).granted());
+        assertEquals(before, server.core.stateHash());
     }
 
     @Test
     void repliesToALaggingCandidateWithTheLaterTerm() {
-        OneCore one = new OneCore(3, 4, 1, 4).receives(voteRequest(2, 3, true, 9, 3));
-        assertFalse(one.granted());
-        assertEquals(4, one.onlyMessage().term());
+        OneCore server = new OneCore(3, 4, 1, 4).receives(voteRequest(2, 3, true, 9, 3));
+        assertFalse(server.granted());
+        assertEquals(4, server.onlyMessage().term());
     }
 
     @Test
     void entersTheLaterTermOfAReply() {
-        OneCore one = new OneCore(3, 4, 1, 4).waits(MAX_NS);
-        VoteRequest request = (VoteRequest) one.messageTo(2);
-        one.receives(reply(2, 9, OneCore.INCARNATION, request.ballotId(), false));
-        assertEquals(Role.FOLLOWER, one.core.role());
-        assertEquals(9, one.core.term());
+        OneCore server = new OneCore(3, 4, 1, 4).waits(MAX_NS);
+        VoteRequest request = (VoteRequest) server.messageTo(2);
+        server.receives(reply(2, 9, OneCore.INCARNATION, request.ballotId(), false));
+        assertEquals(Role.FOLLOWER, server.core.role());
+        assertEquals(9, server.core.term());
     }
 
     @Test
     void keepsItsVoteWhenItsElectionFailsWithinTheTerm() {
-        OneCore one = new OneCore(3, 4, 1, 4).startsElection();
-        one.forcesHardState().receives(append(2, 5, 2, 4));
-        assertEquals(Role.FOLLOWER, one.core.role());
-        assertEquals(1, one.core.votedFor());
-        assertFalse(one.receives(voteRequest(3, 5, false, 9, 5)).granted());
+        OneCore server = new OneCore(3, 4, 1, 4).startsElection();
+        server.forcesHardState().receives(append(2, 5, 2, 4));
+        assertEquals(Role.FOLLOWER, server.core.role());
+        assertEquals(1, server.core.votedFor());
+        assertFalse(server.receives(voteRequest(3, 5, false, 9, 5)).granted());
     }
 
     @Test

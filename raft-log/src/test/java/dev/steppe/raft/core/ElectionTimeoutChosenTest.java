@@ -28,52 +28,52 @@ class ElectionTimeoutChosenTest {
                 .step(new RaftInput.ElectionTimeoutChosen(chosenNs));
     }
 
-    private static boolean answersAtOnce(OneCore one) {
-        return one.step(new RaftInput.ReadRequested().set(7)).output.readCount() == 1;
+    private static boolean answersAtOnce(OneCore server) {
+        return server.step(new RaftInput.ReadRequested().set(7)).output.readCount() == 1;
     }
 
     @Test
     void startAtTheUpperBound() {
-        OneCore one = OneCore.timed(TIMES, Quarantine.NONE);
-        assertEquals(MOST_NS, one.core.electionMinNs());
-        assertEquals(Role.FOLLOWER, one.waits(MOST_NS - 1).core.role());
-        assertEquals(Role.PRE_CANDIDATE, one.waits(MOST_NS + 1).core.role());
+        OneCore server = OneCore.timed(TIMES, Quarantine.NONE);
+        assertEquals(MOST_NS, server.core.electionMinNs());
+        assertEquals(Role.FOLLOWER, server.waits(MOST_NS - 1).core.role());
+        assertEquals(Role.PRE_CANDIDATE, server.waits(MOST_NS + 1).core.role());
     }
 
     /** The time-out is drawn between the chosen time and twice that, whatever the seed. */
     @Test
     void delayTheElectionOfAFollower() {
         for (long chosenNs : new long[] {1_000, 1_700, 3_999}) {
-            OneCore one = follower().step(new RaftInput.ElectionTimeoutChosen(chosenNs));
+            OneCore server = follower().step(new RaftInput.ElectionTimeoutChosen(chosenNs));
             for (int attempt = 0; attempt < 50; attempt++) {
-                one.receives(append(2, 1, 0, 0));
-                long inNs = one.core.nextDeadlineNs() - one.nowNs;
+                server.receives(append(2, 1, 0, 0));
+                long inNs = server.core.nextDeadlineNs() - server.nowNs;
                 assertTrue(inNs >= chosenNs && inNs < 2 * chosenNs, chosenNs + ": " + inNs);
             }
-            assertEquals(Role.FOLLOWER, one.waits(chosenNs - 1).core.role());
-            assertEquals(Role.PRE_CANDIDATE, one.waits(chosenNs + 1).core.role());
+            assertEquals(Role.FOLLOWER, server.waits(chosenNs - 1).core.role());
+            assertEquals(Role.PRE_CANDIDATE, server.waits(chosenNs + 1).core.role());
         }
     }
 
     /** The time-out in progress is replaced. */
     @Test
     void takeEffectAtOnce() {
-        OneCore one = follower();
-        one.nowNs += 10;
-        one.step(new RaftInput.ElectionTimeoutChosen(LEAST_NS));
-        assertTrue(one.core.nextDeadlineNs() < one.nowNs + 2 * LEAST_NS);
-        one.step(new RaftInput.ElectionTimeoutChosen(MOST_NS));
-        assertTrue(one.core.nextDeadlineNs() >= one.nowNs + MOST_NS);
+        OneCore server = follower();
+        server.nowNs += 10;
+        server.step(new RaftInput.ElectionTimeoutChosen(LEAST_NS));
+        assertTrue(server.core.nextDeadlineNs() < server.nowNs + 2 * LEAST_NS);
+        server.step(new RaftInput.ElectionTimeoutChosen(MOST_NS));
+        assertTrue(server.core.nextDeadlineNs() >= server.nowNs + MOST_NS);
     }
 
     @Test
     void keepAFollowerFromVotingForOthers() {
-        OneCore one =
+        OneCore server =
                 follower().step(new RaftInput.ElectionTimeoutChosen(3_000)).receives(append(2, 1, 0, 0));
-        one.nowNs += 2_999;
-        assertFalse(one.receives(voteRequest(3, 1, true, 0, 0)).granted());
-        one.nowNs += 1;
-        assertTrue(one.receives(voteRequest(3, 1, true, 0, 0)).granted());
+        server.nowNs += 2_999;
+        assertFalse(server.receives(voteRequest(3, 1, true, 0, 0)).granted());
+        server.nowNs += 1;
+        assertTrue(server.receives(voteRequest(3, 1, true, 0, 0)).granted());
     }
 
     @Test
@@ -86,29 +86,29 @@ class ElectionTimeoutChosenTest {
     /** Other members may have chosen the lower bound, and a lease must not last longer than their time-out. */
     @Test
     void neverExtendALeaseBeyondTheLowerBound() {
-        OneCore one = leader(MOST_NS).sendsHeartbeat(2);
-        one.nowNs += LEAST_NS - 2;
-        assertTrue(answersAtOnce(one));
-        one.nowNs += 1;
-        assertFalse(answersAtOnce(one));
+        OneCore server = leader(MOST_NS).sendsHeartbeat(2);
+        server.nowNs += LEAST_NS - 2;
+        assertTrue(answersAtOnce(server));
+        server.nowNs += 1;
+        assertFalse(answersAtOnce(server));
     }
 
     /** A candidate that uses the upper bound counts votes for twice that. */
     @Test
     void doNotShortenAQuarantine() {
-        OneCore one = OneCore.timed(TIMES, Quarantine.DOUBTFUL).step(new RaftInput.ElectionTimeoutChosen(LEAST_NS));
+        OneCore server = OneCore.timed(TIMES, Quarantine.DOUBTFUL).step(new RaftInput.ElectionTimeoutChosen(LEAST_NS));
         for (long passedNs = 500; passedNs < 4 * MOST_NS; passedNs += 500) {
-            assertTrue(one.waits(500).core.isQuarantined(), passedNs + " ns");
+            assertTrue(server.waits(500).core.isQuarantined(), passedNs + " ns");
         }
-        one.waits(500).forcesHardState();
-        assertFalse(one.core.isQuarantined());
+        server.waits(500).forcesHardState();
+        assertFalse(server.core.isQuarantined());
     }
 
     @Test
     void stayWithinTheirBounds() {
-        OneCore one = follower();
-        assertThrows(InvariantBroken.class, () -> one.step(new RaftInput.ElectionTimeoutChosen(LEAST_NS - 1)));
-        assertThrows(InvariantBroken.class, () -> one.step(new RaftInput.ElectionTimeoutChosen(MOST_NS + 1)));
+        OneCore server = follower();
+        assertThrows(InvariantBroken.class, () -> server.step(new RaftInput.ElectionTimeoutChosen(LEAST_NS - 1)));
+        assertThrows(InvariantBroken.class, () -> server.step(new RaftInput.ElectionTimeoutChosen(MOST_NS + 1)));
         OneCore fixed = new OneCore(3, 1);
         assertThrows(InvariantBroken.class, () -> fixed.step(new RaftInput.ElectionTimeoutChosen(1_500)));
         assertEquals(OneCore.TIMES.electionMinNs(), OneCore.TIMES.bounded(1_500));
@@ -116,12 +116,12 @@ class ElectionTimeoutChosenTest {
 
     @Test
     void belongToTheState() {
-        OneCore one = follower();
-        long hash = one.core.stateHash();
-        RaftCore copy = one.core.copy();
+        OneCore server = follower();
+        long hash = server.core.stateHash();
+        RaftCore copy = server.core.copy();
         assertEquals(hash, copy.stateHash());
-        copy.step(new RaftInput.ElectionTimeoutChosen(LEAST_NS), one.nowNs, one.output);
-        assertEquals(MOST_NS, one.core.electionMinNs());
+        copy.step(new RaftInput.ElectionTimeoutChosen(LEAST_NS), server.nowNs, server.output);
+        assertEquals(MOST_NS, server.core.electionMinNs());
         assertFalse(hash == copy.stateHash());
         assertEquals(LEAST_NS, copy.copy().electionMinNs());
     }

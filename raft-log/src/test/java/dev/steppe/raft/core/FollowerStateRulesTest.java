@@ -15,21 +15,21 @@ import org.junit.jupiter.api.Test;
 class FollowerStateRulesTest {
     @Test
     void storesNewEntriesAndRepliesOnlyWhenTheyAreForced() {
-        OneCore one = new OneCore(3, 4, 1, 4).receives(withEntries(append(2, 4, 2, 4), 4, 3));
-        assertEquals(AppendSource.ARRIVED, one.output.appendSource());
-        assertEquals(3, one.output.appendFirstIndex());
-        assertEquals(5, one.output.appendLastIndex());
-        assertEquals(0, one.output.messageCount());
-        AppendReply reply = (AppendReply) one.forces(5).onlyMessage();
+        OneCore server = new OneCore(3, 4, 1, 4).receives(withEntries(append(2, 4, 2, 4), 4, 3));
+        assertEquals(AppendSource.ARRIVED, server.output.appendSource());
+        assertEquals(3, server.output.appendFirstIndex());
+        assertEquals(5, server.output.appendLastIndex());
+        assertEquals(0, server.output.messageCount());
+        AppendReply reply = (AppendReply) server.forces(5).onlyMessage();
         assertEquals(5, reply.matchIndex());
-        assertEquals(5, one.outgoingTo(2).afterForced());
+        assertEquals(5, server.outgoingTo(2).afterForced());
     }
 
     @Test
     void repliesToARoundAtOnceWithTheForcedIndex() {
-        OneCore one = new OneCore(3, 4, 1, 4);
-        one.receives(withEntries(append(2, 4, 2, 4), 4, 3).round(17));
-        AppendReply reply = (AppendReply) one.onlyMessage();
+        OneCore server = new OneCore(3, 4, 1, 4);
+        server.receives(withEntries(append(2, 4, 2, 4), 4, 3).round(17));
+        AppendReply reply = (AppendReply) server.onlyMessage();
         assertEquals(2, reply.matchIndex());
         assertEquals(5, reply.storedIndex());
         assertEquals(17, reply.roundId());
@@ -37,9 +37,9 @@ class FollowerStateRulesTest {
 
     @Test
     void delaysTheReplyUntilALaterTermIsForced() {
-        OneCore one = new OneCore(3, 4, 1, 4).receives(append(2, 6, 2, 4).round(1));
-        assertEquals(6, one.output.hardTerm());
-        assertEquals(one.output.hardSequence(), one.outgoingTo(2).afterHardState());
+        OneCore server = new OneCore(3, 4, 1, 4).receives(append(2, 6, 2, 4).round(1));
+        assertEquals(6, server.output.hardTerm());
+        assertEquals(server.output.hardSequence(), server.outgoingTo(2).afterHardState());
     }
 
     @Test
@@ -54,106 +54,106 @@ class FollowerStateRulesTest {
 
     @Test
     void reportsTheFirstEntryOfAConflictingTerm() {
-        OneCore one = new OneCore(3, 6, 1, 2, 2, 2).receives(append(2, 6, 4, 5));
-        AppendReply reply = (AppendReply) one.onlyMessage();
+        OneCore server = new OneCore(3, 6, 1, 2, 2, 2).receives(append(2, 6, 4, 5));
+        AppendReply reply = (AppendReply) server.onlyMessage();
         assertEquals(2, reply.conflictIndex());
         assertEquals(2, reply.conflictTerm());
-        assertEquals(0, one.output.truncateFromIndex());
+        assertEquals(0, server.output.truncateFromIndex());
     }
 
     @Test
     void truncatesAtTheFirstConflictAndSkipsExistingEntries() {
-        OneCore one = new OneCore(3, 6, 1, 2, 2, 2).receives(withEntries(append(2, 6, 1, 1), 2, 2));
-        assertEquals(0, one.output.truncateFromIndex());
-        one.receives(withEntries(append(2, 6, 3, 2), 5, 2));
-        assertEquals(4, one.output.truncateFromIndex());
-        assertEquals(4, one.output.appendFirstIndex());
-        assertEquals(0, one.output.skipCount());
-        assertEquals(5, one.core.logTerms().lastIndex());
+        OneCore server = new OneCore(3, 6, 1, 2, 2, 2).receives(withEntries(append(2, 6, 1, 1), 2, 2));
+        assertEquals(0, server.output.truncateFromIndex());
+        server.receives(withEntries(append(2, 6, 3, 2), 5, 2));
+        assertEquals(4, server.output.truncateFromIndex());
+        assertEquals(4, server.output.appendFirstIndex());
+        assertEquals(0, server.output.skipCount());
+        assertEquals(5, server.core.logTerms().lastIndex());
     }
 
     @Test
     void skipsExistingEntries() {
-        OneCore one = new OneCore(3, 6, 1, 2, 2).receives(withEntries(append(2, 6, 1, 1), 2, 5));
-        assertEquals(2, one.output.skipCount());
-        assertEquals(4, one.output.appendFirstIndex());
-        assertEquals(6, one.output.appendLastIndex());
+        OneCore server = new OneCore(3, 6, 1, 2, 2).receives(withEntries(append(2, 6, 1, 1), 2, 5));
+        assertEquals(2, server.output.skipCount());
+        assertEquals(4, server.output.appendFirstIndex());
+        assertEquals(6, server.output.appendLastIndex());
     }
 
     @Test
     void keepsEntriesAfterAnOldAppend() {
-        OneCore one = new OneCore(3, 4, 1, 4, 4, 4).receives(withEntries(append(2, 4, 1, 1), 4, 1));
-        assertEquals(0, one.output.truncateFromIndex());
-        assertEquals(AppendSource.NONE, one.output.appendSource());
-        assertEquals(4, one.core.logTerms().lastIndex());
+        OneCore server = new OneCore(3, 4, 1, 4, 4, 4).receives(withEntries(append(2, 4, 1, 1), 4, 1));
+        assertEquals(0, server.output.truncateFromIndex());
+        assertEquals(AppendSource.NONE, server.output.appendSource());
+        assertEquals(4, server.core.logTerms().lastIndex());
     }
 
     @Test
     void commitsOnlyEntriesKnownToMatch() {
-        OneCore one = new OneCore(3, 4, 1, 2, 2, 2);
-        one.receives(append(2, 4, 2, 2).after(2, 2, 4));
-        assertEquals(2, one.core.commitIndex());
-        assertEquals(2, one.output.applyUpTo());
+        OneCore server = new OneCore(3, 4, 1, 2, 2, 2);
+        server.receives(append(2, 4, 2, 2).after(2, 2, 4));
+        assertEquals(2, server.core.commitIndex());
+        assertEquals(2, server.output.applyUpTo());
     }
 
     @Test
     void neverLowersItsCommitIndex() {
-        OneCore one = new OneCore(3, 4, 1, 2, 2, 2);
-        one.receives(append(2, 4, 4, 2).after(4, 2, 4));
-        one.receives(append(2, 4, 4, 2).after(4, 2, 1));
-        assertEquals(4, one.core.commitIndex());
-        assertEquals(0, one.output.applyUpTo());
+        OneCore server = new OneCore(3, 4, 1, 2, 2, 2);
+        server.receives(append(2, 4, 4, 2).after(4, 2, 4));
+        server.receives(append(2, 4, 4, 2).after(4, 2, 1));
+        assertEquals(4, server.core.commitIndex());
+        assertEquals(0, server.output.applyUpTo());
     }
 
     @Test
     void ignoresForceFromBeforeATruncation() {
-        OneCore one = new OneCore(3, 6, 1, 2, 2).receives(withEntries(append(2, 6, 1, 1), 5, 2));
-        assertEquals(2, one.output.truncateFromIndex());
-        one.step(new RaftInput.Forced().set(3, 0));
-        assertEquals(1, one.core.forcedIndex());
-        assertEquals(0, one.output.messageCount());
-        one.step(new RaftInput.Forced().set(3, 1));
-        assertEquals(3, ((AppendReply) one.onlyMessage()).matchIndex());
+        OneCore server = new OneCore(3, 6, 1, 2, 2).receives(withEntries(append(2, 6, 1, 1), 5, 2));
+        assertEquals(2, server.output.truncateFromIndex());
+        server.step(new RaftInput.Forced().set(3, 0));
+        assertEquals(1, server.core.forcedIndex());
+        assertEquals(0, server.output.messageCount());
+        server.step(new RaftInput.Forced().set(3, 1));
+        assertEquals(3, ((AppendReply) server.onlyMessage()).matchIndex());
     }
 
     @Test
     void acknowledgesToANewLeaderOnlyEntriesKnownToMatch() {
-        OneCore one = new OneCore(3, 4, 1)
+        OneCore server = new OneCore(3, 4, 1)
                 .receives(withEntries(append(2, 4, 1, 1), 4, 2))
                 .forces(3);
-        assertEquals(3, ((AppendReply) one.onlyMessage()).matchIndex());
-        one.receives(append(3, 5, 1, 1).round(9));
-        assertEquals(1, ((AppendReply) one.onlyMessage()).matchIndex());
+        assertEquals(3, ((AppendReply) server.onlyMessage()).matchIndex());
+        server.receives(append(3, 5, 1, 1).round(9));
+        assertEquals(1, ((AppendReply) server.onlyMessage()).matchIndex());
     }
 
     @Test
     void repliesToAnOldLeaderWithTheLaterTermAndKeepsItsTimer() {
-        OneCore one = new OneCore(3, 6, 1, 2);
-        long deadlineNs = one.core.nextDeadlineNs();
-        one.receives(append(2, 5, 2, 2));
-        assertEquals(6, one.onlyMessage().term());
-        assertEquals(deadlineNs, one.core.nextDeadlineNs());
+        OneCore server = new OneCore(3, 6, 1, 2);
+        long deadlineNs = server.core.nextDeadlineNs();
+        server.receives(append(2, 5, 2, 2));
+        assertEquals(6, server.onlyMessage().term());
+        assertEquals(deadlineNs, server.core.nextDeadlineNs());
     }
 
     @Test
     void stopsWhenALeaderContradictsACommittedEntry() {
-        OneCore one = new OneCore(3, 4, 1, 2).receives(append(2, 4, 2, 2).after(2, 2, 2));
-        assertThrows(InvariantBroken.class, () -> one.receives(append(2, 4, 2, 3)));
-        OneCore other = new OneCore(3, 4, 1, 2).receives(append(2, 4, 2, 2).after(2, 2, 2));
-        assertThrows(InvariantBroken.class, () -> other.receives(withEntries(append(2, 4, 1, 1), 4, 1)));
+        OneCore first = new OneCore(3, 4, 1, 2).receives(append(2, 4, 2, 2).after(2, 2, 2));
+        assertThrows(InvariantBroken.class, () -> first.receives(append(2, 4, 2, 3)));
+        OneCore second = new OneCore(3, 4, 1, 2).receives(append(2, 4, 2, 2).after(2, 2, 2));
+        assertThrows(InvariantBroken.class, () -> second.receives(withEntries(append(2, 4, 1, 1), 4, 1)));
     }
 
     @Test
     void stopsWhenAnotherLeadsItsTerm() {
-        OneCore one = new OneCore(3, 4, 1).leads();
-        assertThrows(InvariantBroken.class, () -> one.receives(append(2, 5, 1, 1)));
+        OneCore server = new OneCore(3, 4, 1).leads();
+        assertThrows(InvariantBroken.class, () -> server.receives(append(2, 5, 1, 1)));
     }
 
     @Test
     void knowsItsLeader() {
-        OneCore one = new OneCore(3, 4, 1).receives(append(2, 4, 1, 1));
-        assertEquals(2, one.core.leaderId());
-        assertTrue(one.output.roleChanged());
-        assertFalse(one.receives(append(2, 4, 1, 1)).output.roleChanged());
+        OneCore server = new OneCore(3, 4, 1).receives(append(2, 4, 1, 1));
+        assertEquals(2, server.core.leaderId());
+        assertTrue(server.output.roleChanged());
+        assertFalse(server.receives(append(2, 4, 1, 1)).output.roleChanged());
     }
 }

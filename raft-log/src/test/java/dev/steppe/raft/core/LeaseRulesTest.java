@@ -32,28 +32,28 @@ class LeaseRulesTest {
         return with(driftPpm).leadsAndHasCommitted().sendsHeartbeat(2);
     }
 
-    private static boolean answersAtOnce(OneCore one) {
-        return one.step(new RaftInput.ReadRequested().set(7)).output.readCount() == 1;
+    private static boolean answersAtOnce(OneCore server) {
+        return server.step(new RaftInput.ReadRequested().set(7)).output.readCount() == 1;
     }
 
     @Test
     void answersAtOnceWhileTheLastRoundIsRecent() {
-        OneCore one = leader(DRIFT_PPM);
-        assertTrue(answersAtOnce(one));
-        assertEquals(3, one.output.readIndex(0));
-        assertEquals(0, one.output.messageCount());
+        OneCore server = leader(DRIFT_PPM);
+        assertTrue(answersAtOnce(server));
+        assertEquals(3, server.output.readIndex(0));
+        assertEquals(0, server.output.messageCount());
         assertFalse(answersAtOnce(leader(CoreSettings.NO_LEASE)));
     }
 
     /** The lease starts when the round is sent, less the drift, because the time in transit is unknown. */
     @Test
     void startsARoundOnceTheLeaseHasExpired() {
-        OneCore one = leader(DRIFT_PPM);
-        one.nowNs += MIN_NS - MIN_NS / 10 - 2;
-        assertTrue(answersAtOnce(one));
-        OneCore other = leader(DRIFT_PPM);
-        other.nowNs += MIN_NS - MIN_NS / 10;
-        assertFalse(answersAtOnce(other));
+        OneCore first = leader(DRIFT_PPM);
+        first.nowNs += MIN_NS - MIN_NS / 10 - 2;
+        assertTrue(answersAtOnce(first));
+        OneCore second = leader(DRIFT_PPM);
+        second.nowNs += MIN_NS - MIN_NS / 10;
+        assertFalse(answersAtOnce(second));
         OneCore late = with(DRIFT_PPM).leadsAndHasCommitted().waits(HEARTBEAT_NS);
         long round = late.messageTo(2, AppendRequest.class).roundId();
         late.nowNs += MIN_NS - 1 - HEARTBEAT_NS;
@@ -67,29 +67,29 @@ class LeaseRulesTest {
      */
     @Test
     void endsWithTheShortestReportedTimeOut() {
-        OneCore one = leader(0);
-        one.step(new RaftInput.ElectionTimeoutReported(MIN_NS / 2))
+        OneCore server = leader(0);
+        server.step(new RaftInput.ElectionTimeoutReported(MIN_NS / 2))
                 .step(new RaftInput.ElectionTimeoutReported(2 * MIN_NS));
-        one.nowNs += MIN_NS / 2 - 2;
-        assertTrue(answersAtOnce(one));
-        one.nowNs += 1;
-        assertFalse(answersAtOnce(one));
+        server.nowNs += MIN_NS / 2 - 2;
+        assertTrue(answersAtOnce(server));
+        server.nowNs += 1;
+        assertFalse(answersAtOnce(server));
     }
 
     @Test
     void needsAnEntryOfItsOwnTermAndARoundOfThisLeadership() {
-        OneCore one = with(DRIFT_PPM).leads();
-        one.receives(one.agreedInRound(2, 2, 1));
-        assertFalse(answersAtOnce(one));
-        OneCore other = with(DRIFT_PPM).leadsAndHasCommitted();
-        assertFalse(answersAtOnce(other), "no round was confirmed");
+        OneCore first = with(DRIFT_PPM).leads();
+        first.receives(first.agreedInRound(2, 2, 1));
+        assertFalse(answersAtOnce(first));
+        OneCore second = with(DRIFT_PPM).leadsAndHasCommitted();
+        assertFalse(answersAtOnce(second), "no round was confirmed");
     }
 
     @Test
     void hasNoLeaseDuringATransfer() {
-        OneCore one = leader(DRIFT_PPM).proposes(1);
-        one.step(new RaftInput.TransferRequested(2));
-        assertFalse(answersAtOnce(one));
+        OneCore server = leader(DRIFT_PPM).proposes(1);
+        server.step(new RaftInput.TransferRequested(2));
+        assertFalse(answersAtOnce(server));
     }
 
     /**
@@ -98,34 +98,34 @@ class LeaseRulesTest {
      */
     @Test
     void hasNoLeaseOnceATransferTargetWasNotified() {
-        OneCore one = leader(DRIFT_PPM);
-        one.step(new RaftInput.TransferRequested(2));
-        assertNotNull(one.messageTo(2, TimeoutNow.class));
+        OneCore server = leader(DRIFT_PPM);
+        server.step(new RaftInput.TransferRequested(2));
+        assertNotNull(server.messageTo(2, TimeoutNow.class));
         for (int beat = 0; beat < 11; beat++) {
-            one.sendsHeartbeat(2, 3);
+            server.sendsHeartbeat(2, 3);
         }
-        assertEquals(0, one.core.transferTargetId());
-        assertEquals(TransferEnd.NONE, one.output.transferEnd());
-        assertFalse(answersAtOnce(one));
+        assertEquals(0, server.core.transferTargetId());
+        assertEquals(TransferEnd.NONE, server.output.transferEnd());
+        assertFalse(answersAtOnce(server));
     }
 
     @Test
     void hasNoLeaseFromRoundsOfAnotherMembership() {
-        OneCore one = leader(DRIFT_PPM).sendsHeartbeat(2, 3);
-        one.changes(one.core.membership().withLearner(server(4)));
-        assertFalse(answersAtOnce(one));
-        one.allHave(2).sendsHeartbeat(2);
-        assertTrue(answersAtOnce(one));
+        OneCore server = leader(DRIFT_PPM).sendsHeartbeat(2, 3);
+        server.changes(server.core.membership().withLearner(server(4)));
+        assertFalse(answersAtOnce(server));
+        server.allHave(2).sendsHeartbeat(2);
+        assertTrue(answersAtOnce(server));
     }
 
     /** An earlier incarnation may have heard a leader a moment ago. */
     @Test
     void refusesVotesForOneTimeOutAfterAStart() {
-        OneCore one = with(DRIFT_PPM);
-        one.nowNs += MIN_NS - 1;
-        assertFalse(one.receives(voteRequest(2, 5, false, 2, 4)).granted());
-        one.nowNs += 1;
-        assertTrue(one.receives(voteRequest(2, 5, false, 2, 4)).granted());
+        OneCore server = with(DRIFT_PPM);
+        server.nowNs += MIN_NS - 1;
+        assertFalse(server.receives(voteRequest(2, 5, false, 2, 4)).granted());
+        server.nowNs += 1;
+        assertTrue(server.receives(voteRequest(2, 5, false, 2, 4)).granted());
         assertTrue(with(CoreSettings.NO_LEASE)
                 .receives(voteRequest(2, 5, false, 2, 4))
                 .granted());
@@ -135,12 +135,12 @@ class LeaseRulesTest {
 
     @Test
     void refusesVotesWhileItHearsALeaderDespiteALaterTerm() {
-        OneCore one = with(DRIFT_PPM);
-        one.nowNs += MIN_NS;
-        one.receives(append(2, 4, 2, 4));
-        one.receives(OneCore.reply(3, 9, OneCore.INCARNATION, 77, false));
-        assertEquals(9, one.core.term());
-        assertFalse(one.receives(voteRequest(3, 10, false, 2, 4)).granted());
+        OneCore server = with(DRIFT_PPM);
+        server.nowNs += MIN_NS;
+        server.receives(append(2, 4, 2, 4));
+        server.receives(OneCore.reply(3, 9, OneCore.INCARNATION, 77, false));
+        assertEquals(9, server.core.term());
+        assertFalse(server.receives(voteRequest(3, 10, false, 2, 4)).granted());
     }
 
     @Test

@@ -52,8 +52,8 @@ class MembershipHistoryTest {
                 map.clear();
                 map.put(base, named(round));
             }
-            long asked = base + random.nextInt((int) (last - base) + 1);
-            assertEquals(map.floorEntry(asked).getValue(), history.at(asked));
+            long requested = base + random.nextInt((int) (last - base) + 1);
+            assertEquals(map.floorEntry(requested).getValue(), history.at(requested));
             assertEquals(map.lastEntry().getValue(), history.copy().latest());
             assertEquals(map.lastKey(), history.latestIndex());
             Map.Entry<Long, Membership> previous = map.lowerEntry(map.lastKey());

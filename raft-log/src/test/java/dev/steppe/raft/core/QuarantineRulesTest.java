@@ -37,235 +37,236 @@ class QuarantineRulesTest {
         return withEntries(request, 5, 3);
     }
 
-    private static AppendReply lastReply(OneCore one) {
-        return one.messageTo(2, AppendReply.class);
+    private static AppendReply lastReply(OneCore server) {
+        return server.messageTo(2, AppendReply.class);
     }
 
     /** Lets heartbeats arrive until every vote of an earlier incarnation has expired. */
-    private static OneCore outlives(OneCore one) {
+    private static OneCore outlives(OneCore server) {
         for (long passed = 0; passed < 2 * MAX_NS; passed += OneCore.TIMES.electionMinNs()) {
-            one.nowNs += OneCore.TIMES.electionMinNs();
-            one.receives(append(2, 6, 0, 0));
+            server.nowNs += OneCore.TIMES.electionMinNs();
+            server.receives(append(2, 6, 0, 0));
         }
-        return one;
+        return server;
     }
 
     @Test
     void neitherVotesNorStartsElectionsNorCounts() {
-        OneCore one = damaged(3).receives(voteRequest(2, 5, false, 9, 4));
-        assertFalse(one.granted());
-        assertTrue(((VoteReply) one.onlyMessage()).quarantined());
-        assertFalse(one.receives(voteRequest(2, 5, true, 9, 4)).granted());
+        OneCore server = damaged(3).receives(voteRequest(2, 5, false, 9, 4));
+        assertFalse(server.granted());
+        assertTrue(((VoteReply) server.onlyMessage()).quarantined());
+        assertFalse(server.receives(voteRequest(2, 5, true, 9, 4)).granted());
         for (int i = 0; i < 10; i++) {
-            one.waits(MAX_NS);
-            assertEquals(Role.FOLLOWER, one.core.role());
+            server.waits(MAX_NS);
+            assertEquals(Role.FOLLOWER, server.core.role());
         }
-        assertEquals(0, one.core.term());
-        one.receives(append(2, 6, 0, 0).round(3));
-        assertFalse(lastReply(one).counts());
-        one.receives(new TimeoutNow(new Sender(2, 0, 7, 6)));
-        assertEquals(Role.FOLLOWER, one.core.role());
+        assertEquals(0, server.core.term());
+        server.receives(append(2, 6, 0, 0).round(3));
+        assertFalse(lastReply(server).counts());
+        server.receives(new TimeoutNow(new Sender(2, 0, 7, 6)));
+        assertEquals(Role.FOLLOWER, server.core.role());
     }
 
     @Test
     void endsOnceTheLogOfASettledLeaderIsForcedUpToTheFloor() {
-        OneCore one = outlives(damaged(3)).receives(refill(OneCore.INCARNATION, true));
-        assertFalse(one.output.isHealing(), "nothing is forced");
-        one.forces(1);
-        assertFalse(one.output.isHealing(), "below the floor");
-        one.forces(2);
-        assertTrue(one.output.isHealing());
-        assertEquals(6, one.output.hardTerm());
-        assertEquals(2, one.output.hardVotedFor(), "its vote in this term goes to its leader");
-        assertEquals(Quarantine.NONE, one.output.hardQuarantine());
-        assertFalse(lastReply(one).counts(), "not before that is forced");
-        one.forcesHardState();
-        assertFalse(one.core.isQuarantined());
-        assertTrue(lastReply(one).counts());
-        assertEquals(2, lastReply(one).matchIndex());
-        assertFalse(one.receives(voteRequest(3, 6, false, 9, 6)).granted());
+        OneCore server = outlives(damaged(3)).receives(refill(OneCore.INCARNATION, true));
+        assertFalse(server.output.isHealing(), "nothing is forced");
+        server.forces(1);
+        assertFalse(server.output.isHealing(), "below the floor");
+        server.forces(2);
+        assertTrue(server.output.isHealing());
+        assertEquals(6, server.output.hardTerm());
+        assertEquals(2, server.output.hardVotedFor(), "its vote in this term goes to its leader");
+        assertEquals(Quarantine.NONE, server.output.hardQuarantine());
+        assertFalse(lastReply(server).counts(), "not before that is forced");
+        server.forcesHardState();
+        assertFalse(server.core.isQuarantined());
+        assertTrue(lastReply(server).counts());
+        assertEquals(2, lastReply(server).matchIndex());
+        assertFalse(server.receives(voteRequest(3, 6, false, 9, 6)).granted());
     }
 
     @Test
     void doesNotEndWithALeaderThatIsNotSettledForThisIncarnation() {
-        OneCore one = outlives(damaged(3));
-        one.receives(refill(OneCore.INCARNATION, false)).forces(3);
-        assertFalse(one.output.isHealing());
-        one.receives(refill(OneCore.INCARNATION - 1, true));
-        assertFalse(one.output.isHealing());
-        one.receives(refill(0, true));
-        assertFalse(one.output.isHealing());
-        one.receives(refill(OneCore.INCARNATION, true));
-        assertTrue(one.output.isHealing());
+        OneCore server = outlives(damaged(3));
+        server.receives(refill(OneCore.INCARNATION, false)).forces(3);
+        assertFalse(server.output.isHealing());
+        server.receives(refill(OneCore.INCARNATION - 1, true));
+        assertFalse(server.output.isHealing());
+        server.receives(refill(0, true));
+        assertFalse(server.output.isHealing());
+        server.receives(refill(OneCore.INCARNATION, true));
+        assertTrue(server.output.isHealing());
     }
 
     @Test
     void needsTheFloorOfTheLeaderThatItFollows() {
-        OneCore one = outlives(damaged(3)).receives(refill(OneCore.INCARNATION, true));
-        one.receives(withEntries(append(3, 7, 0, 0).after(0, 0, 0), 5, 3));
-        one.forces(3);
-        assertFalse(one.output.isHealing(), "the next leader has named none");
-        one.receives(append(3, 7, 3, 5).after(3, 5, 3).to(OneCore.INCARNATION, true));
-        assertTrue(one.output.isHealing());
-        assertEquals(3, one.output.hardVotedFor());
+        OneCore server = outlives(damaged(3)).receives(refill(OneCore.INCARNATION, true));
+        server.receives(withEntries(append(3, 7, 0, 0).after(0, 0, 0), 5, 3));
+        server.forces(3);
+        assertFalse(server.output.isHealing(), "the next leader has named none");
+        server.receives(append(3, 7, 3, 5).after(3, 5, 3).to(OneCore.INCARNATION, true));
+        assertTrue(server.output.isHealing());
+        assertEquals(3, server.output.hardVotedFor());
     }
 
     @Test
     void lastsUntilEveryVoteOfAnEarlierIncarnationHasExpired() {
-        OneCore one = damaged(3).receives(refill(OneCore.INCARNATION, true)).forces(3);
-        assertFalse(one.output.isHealing());
-        assertTrue(outlives(one).output.isHealing());
-        OneCore other = doubtful(3).receives(append(2, 6, 2, 4).after(2, 4, 2).to(OneCore.INCARNATION, true));
-        assertTrue(other.output.isHealing(), "one that has its vote need not wait");
+        OneCore first = damaged(3).receives(refill(OneCore.INCARNATION, true)).forces(3);
+        assertFalse(first.output.isHealing());
+        assertTrue(outlives(first).output.isHealing());
+        OneCore second = doubtful(3).receives(append(2, 6, 2, 4).after(2, 4, 2).to(OneCore.INCARNATION, true));
+        assertTrue(second.output.isHealing(), "one that has its vote need not wait");
     }
 
     @Test
     void keepsTheEndOfTheQuarantineThroughALaterTerm() {
-        OneCore one =
+        OneCore server =
                 outlives(damaged(3)).receives(refill(OneCore.INCARNATION, true)).forces(3);
-        assertTrue(one.output.isHealing());
-        one.receives(append(3, 7, 3, 5).round(4));
-        assertEquals(Quarantine.NONE, one.output.hardQuarantine());
-        assertFalse(one.output.isHealing(), "reported once");
-        assertFalse(one.messageTo(3, AppendReply.class).counts());
-        one.forcesHardState();
-        assertTrue(one.messageTo(3, AppendReply.class).counts());
+        assertTrue(server.output.isHealing());
+        server.receives(append(3, 7, 3, 5).round(4));
+        assertEquals(Quarantine.NONE, server.output.hardQuarantine());
+        assertFalse(server.output.isHealing(), "reported once");
+        assertFalse(server.messageTo(3, AppendReply.class).counts());
+        server.forcesHardState();
+        assertTrue(server.messageTo(3, AppendReply.class).counts());
     }
 
     @Test
     void endsAfterDoubtWithoutALeader() {
-        OneCore one = doubtful(3).waits(2 * MAX_NS - 1);
-        assertTrue(one.core.isQuarantined());
-        one.waits(1);
-        assertTrue(one.output.isHealing());
-        one.forcesHardState().waits(MAX_NS);
-        assertEquals(Role.PRE_CANDIDATE, one.core.role());
-        OneCore other = doubtful(3);
+        OneCore first = doubtful(3).waits(2 * MAX_NS - 1);
+        assertTrue(first.core.isQuarantined());
+        first.waits(1);
+        assertTrue(first.output.isHealing());
+        first.forcesHardState().waits(MAX_NS);
+        assertEquals(Role.PRE_CANDIDATE, first.core.role());
+        OneCore second = doubtful(3);
         for (int i = 0; i < 9; i++) {
-            other.waits(MAX_NS - 1).receives(append(2, 6, 2, 4));
+            second.waits(MAX_NS - 1).receives(append(2, 6, 2, 4));
         }
-        assertTrue(other.core.isQuarantined(), "a leader may know better");
+        assertTrue(second.core.isQuarantined(), "a leader may know better");
         assertTrue(doubtful(3).core.nextDeadlineNs() <= 10_000 + 2 * MAX_NS);
     }
 
     @Test
     void endsAtOnceForASoleVoterInDoubt() {
-        OneCore one = doubtful(1).waits(0);
-        assertTrue(one.output.isHealing());
-        one.forcesHardState().waits(0);
-        assertEquals(Role.CANDIDATE, one.core.role());
-        OneCore other = damaged(1).waits(100 * MAX_NS);
-        assertTrue(other.core.isQuarantined(), "damaged it stays so");
+        OneCore first = doubtful(1).waits(0);
+        assertTrue(first.output.isHealing());
+        first.forcesHardState().waits(0);
+        assertEquals(Role.CANDIDATE, first.core.role());
+        OneCore second = damaged(1).waits(100 * MAX_NS);
+        assertTrue(second.core.isQuarantined(), "damaged it stays so");
     }
 
     @Test
     void isCountedByNoLeader() {
-        OneCore one = new OneCore(3, 4, 1, 4).leads().forces(3);
-        one.receives(one.agreed(2, 3, 3).counting(false));
-        assertEquals(0, one.core.commitIndex());
-        one.receives(one.agreed(2, 3, 3));
-        assertEquals(3, one.core.commitIndex(), "what it has counts as soon as it does");
+        OneCore server = new OneCore(3, 4, 1, 4).leads().forces(3);
+        server.receives(server.agreed(2, 3, 3).counting(false));
+        assertEquals(0, server.core.commitIndex());
+        server.receives(server.agreed(2, 3, 3));
+        assertEquals(3, server.core.commitIndex(), "what it has counts as soon as it does");
     }
 
     @Test
     void neitherKeepsALeaderNorConfirmsReads() {
-        OneCore one = new OneCore(3, 4, 1, 4).leadsAndHasCommitted();
-        one.receives(one.agreed(2, 3, 3).counting(false)).step(new RaftInput.ReadRequested().set(5));
-        for (int beat = 0; beat < 12 && one.core.role() == Role.LEADER; beat++) {
-            one.waits(OneCore.TIMES.heartbeatNs());
-            AppendRequest request = one.messageTo(2, AppendRequest.class);
+        OneCore server = new OneCore(3, 4, 1, 4).leadsAndHasCommitted();
+        server.receives(server.agreed(2, 3, 3).counting(false)).step(new RaftInput.ReadRequested().set(5));
+        for (int beat = 0; beat < 12 && server.core.role() == Role.LEADER; beat++) {
+            server.waits(OneCore.TIMES.heartbeatNs());
+            AppendRequest request = server.messageTo(2, AppendRequest.class);
             if (request != null) {
-                one.receives(one.agreedInRound(2, 3, request.roundId()).counting(false));
-                assertEquals(0, one.output.readCount());
+                server.receives(server.agreedInRound(2, 3, request.roundId()).counting(false));
+                assertEquals(0, server.output.readCount());
             }
         }
-        assertEquals(Role.FOLLOWER, one.core.role());
+        assertEquals(Role.FOLLOWER, server.core.role());
     }
 
     @Test
     void ignoresMessagesOfAnEarlierIncarnation() {
-        OneCore one = new OneCore(3, 4, 1, 4).leadsAndHasCommitted().proposes(1).forces(4);
-        one.receives(new AppendReply()
+        OneCore server =
+                new OneCore(3, 4, 1, 4).leadsAndHasCommitted().proposes(1).forces(4);
+        server.receives(new AppendReply()
                 .from(2, 0, 8, 5, OneCore.INCARNATION)
                 .counting(false)
                 .accepting(0, 0));
-        assertEquals(0, one.core.matchIndexOf(2));
-        assertEquals(8, one.core.incarnationOf(2));
-        one.receives(one.agreed(2, 4, 4));
-        assertEquals(0, one.core.matchIndexOf(2), "a reply of incarnation 7");
-        assertEquals(3, one.core.commitIndex());
+        assertEquals(0, server.core.matchIndexOf(2));
+        assertEquals(8, server.core.incarnationOf(2));
+        server.receives(server.agreed(2, 4, 4));
+        assertEquals(0, server.core.matchIndexOf(2), "a reply of incarnation 7");
+        assertEquals(3, server.core.commitIndex());
     }
 
     @Test
     void isSettledOnlyAfterARoundStartedSinceTheIncarnationIsKnown() {
-        OneCore one = new OneCore(3, 4, 1, 4).leadsAndHasCommitted().sendsHeartbeat(2);
-        one.receives(new AppendReply()
+        OneCore server = new OneCore(3, 4, 1, 4).leadsAndHasCommitted().sendsHeartbeat(2);
+        server.receives(new AppendReply()
                 .from(3, 0, 8, 5, OneCore.INCARNATION)
                 .counting(false)
                 .accepting(0, 0));
-        one.waits(OneCore.TIMES.heartbeatNs());
-        AppendRequest before = one.messageTo(3, AppendRequest.class);
+        server.waits(OneCore.TIMES.heartbeatNs());
+        AppendRequest before = server.messageTo(3, AppendRequest.class);
         assertEquals(8, before.toIncarnation());
         assertFalse(before.isSettled(), "no majority has confirmed the leader since");
-        long round = one.messageTo(2, AppendRequest.class).roundId();
-        one.receives(new AppendReply()
+        long round = server.messageTo(2, AppendRequest.class).roundId();
+        server.receives(new AppendReply()
                 .from(3, 0, 8, 5, OneCore.INCARNATION)
                 .counting(false)
                 .round(round)
                 .accepting(0, 0));
-        one.waits(OneCore.TIMES.heartbeatNs());
-        assertFalse(one.messageTo(3, AppendRequest.class).isSettled(), "it cannot confirm its own healer");
-        one.receives(one.agreedInRound(2, 3, round)).waits(OneCore.TIMES.heartbeatNs());
-        assertTrue(one.messageTo(3, AppendRequest.class).isSettled());
+        server.waits(OneCore.TIMES.heartbeatNs());
+        assertFalse(server.messageTo(3, AppendRequest.class).isSettled(), "it cannot confirm its own healer");
+        server.receives(server.agreedInRound(2, 3, round)).waits(OneCore.TIMES.heartbeatNs());
+        assertTrue(server.messageTo(3, AppendRequest.class).isSettled());
     }
 
     @Test
     void isNotSettledBeforeAnEntryOfItsTermIsCommitted() {
-        OneCore one = new OneCore(3, 4, 1, 4).leads();
-        one.receives(new AppendReply()
+        OneCore server = new OneCore(3, 4, 1, 4).leads();
+        server.receives(new AppendReply()
                 .from(3, 0, 8, 5, OneCore.INCARNATION)
                 .counting(false)
                 .accepting(0, 0));
-        one.waits(OneCore.TIMES.heartbeatNs());
-        long round = one.messageTo(2, AppendRequest.class).roundId();
-        one.receives(one.agreedInRound(2, 2, round)).waits(OneCore.TIMES.heartbeatNs());
-        assertFalse(one.messageTo(3, AppendRequest.class).isSettled());
+        server.waits(OneCore.TIMES.heartbeatNs());
+        long round = server.messageTo(2, AppendRequest.class).roundId();
+        server.receives(server.agreedInRound(2, 2, round)).waits(OneCore.TIMES.heartbeatNs());
+        assertFalse(server.messageTo(3, AppendRequest.class).isSettled());
     }
 
     @Test
     void isReportedByACandidateThatCannotWinForIt() {
-        OneCore one = new OneCore(3, 4, 1, 4).waits(MAX_NS);
-        long ballotId = one.messageTo(2, VoteRequest.class).ballotId();
+        OneCore server = new OneCore(3, 4, 1, 4).waits(MAX_NS);
+        long ballotId = server.messageTo(2, VoteRequest.class).ballotId();
         for (int id = 2; id <= 3; id++) {
-            one.receives(new VoteReply(new Sender(id, 0, 7, 4), OneCore.INCARNATION, ballotId, false, true));
+            server.receives(new VoteReply(new Sender(id, 0, 7, 4), OneCore.INCARNATION, ballotId, false, true));
         }
-        assertEquals(2, one.core.quarantinedVoterCount());
-        one.waits(MAX_NS);
-        assertEquals(2, one.core.quarantinedVoterCount(), "until it knows better");
-        assertEquals(Role.PRE_CANDIDATE, one.core.role());
+        assertEquals(2, server.core.quarantinedVoterCount());
+        server.waits(MAX_NS);
+        assertEquals(2, server.core.quarantinedVoterCount(), "until it knows better");
+        assertEquals(Role.PRE_CANDIDATE, server.core.role());
     }
 
     /** Otherwise a vote of an earlier incarnation could count after the voter was restored and has voted again. */
     @Test
     void countsNoVoteForLongerThanTheLongestTimeOut() {
-        OneCore one = new OneCore(3, 4, 1, 4).startsElection();
-        VoteRequest request = one.messageTo(2, VoteRequest.class);
-        one.forcesHardState();
-        one.nowNs += MAX_NS;
-        one.receives(reply(2, 5, OneCore.INCARNATION, request.ballotId(), true));
-        assertEquals(Role.PRE_CANDIDATE, one.core.role());
+        OneCore server = new OneCore(3, 4, 1, 4).startsElection();
+        VoteRequest request = server.messageTo(2, VoteRequest.class);
+        server.forcesHardState();
+        server.nowNs += MAX_NS;
+        server.receives(reply(2, 5, OneCore.INCARNATION, request.ballotId(), true));
+        assertEquals(Role.PRE_CANDIDATE, server.core.role());
     }
 
     @Test
     void startsToCountVotesWhenItsRequestsAreSent() {
-        OneCore one = new OneCore(3, 4, 1, 4).startsElection();
-        long hardSequence = one.output.hardSequence();
-        VoteRequest request = one.messageTo(2, VoteRequest.class);
-        one.nowNs += 3 * MAX_NS;
-        one.step(RaftInput.Signal.TIME_PASSED);
-        assertEquals(Role.CANDIDATE, one.core.role(), "its disk is late, and it waits for it");
-        one.step(new RaftInput.HardStateForced(hardSequence));
-        one.receives(reply(2, 5, OneCore.INCARNATION, request.ballotId(), true));
-        assertEquals(Role.LEADER, one.core.role());
+        OneCore server = new OneCore(3, 4, 1, 4).startsElection();
+        long hardSequence = server.output.hardSequence();
+        VoteRequest request = server.messageTo(2, VoteRequest.class);
+        server.nowNs += 3 * MAX_NS;
+        server.step(RaftInput.Signal.TIME_PASSED);
+        assertEquals(Role.CANDIDATE, server.core.role(), "its disk is late, and it waits for it");
+        server.step(new RaftInput.HardStateForced(hardSequence));
+        server.receives(reply(2, 5, OneCore.INCARNATION, request.ballotId(), true));
+        assertEquals(Role.LEADER, server.core.role());
     }
 }

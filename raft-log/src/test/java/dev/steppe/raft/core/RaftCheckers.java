@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks after every step the invariants R1 to R8 and R10 to R14 of {@code engine/docs/internals/checks.md#replicated-log}, and
- * that each read returns at least the index that was committed when it was requested.
+ * Checks after every step the invariants R1 to R8 and R10 to R14 of
+ * {@code engine/docs/internals/checks.md#replicated-log}, and that each read returns at least the index that was
+ * committed when it was requested.
  */
 final class RaftCheckers {
     private final SimWorld world;
@@ -29,7 +30,7 @@ final class RaftCheckers {
     private final Map<String, Long> chainOfEntry = new HashMap<>();
     private final Map<String, Integer> voteOf = new HashMap<>();
     private final Map<String, Match> matchOf = new HashMap<>();
-    private final Map<Long, Long> committedWhenAsked = new HashMap<>();
+    private final Map<Long, Long> committedWhenRequested = new HashMap<>();
     private final List<Long> canonicalChain = new ArrayList<>();
     private final Map<Integer, Long> commitSeen = new HashMap<>();
     private final Map<Integer, Long> termSeen = new HashMap<>();
@@ -157,11 +158,11 @@ final class RaftCheckers {
     }
 
     void onReadRequested(long readId) {
-        committedWhenAsked.put(readId, committedIndex());
+        committedWhenRequested.put(readId, committedIndex());
     }
 
     private void onRead(long readId, long readIndex) {
-        Long committed = committedWhenAsked.remove(readId);
+        Long committed = committedWhenRequested.remove(readId);
         check(committed != null, "a read was answered twice", readId);
         if (readIndex >= 0) {
             readsAnswered++;

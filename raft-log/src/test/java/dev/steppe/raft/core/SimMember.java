@@ -362,14 +362,14 @@ final class SimMember {
 
     private void release() {
         List<Held> waiting = new ArrayList<>();
-        for (Held one : held) {
-            boolean mayGo = hardStateForced >= one.afterHardState() && forcedLog.lastIndex() >= one.afterForced();
+        for (Held held : held) {
+            boolean mayGo = hardStateForced >= held.afterHardState() && forcedLog.lastIndex() >= held.afterForced();
             if (mayGo) {
                 world.checkers.onLeave(
-                        this, one.packet().message(), one.packet().to());
-                world.send(one.packet());
+                        this, held.packet().message(), held.packet().to());
+                world.send(held.packet());
             } else {
-                waiting.add(one);
+                waiting.add(held);
             }
         }
         held.clear();

@@ -82,7 +82,8 @@ final class SimOperator {
         SimMember leader = world.leader();
         boolean isAgreed = leader != null
                 && world.members.stream()
-                        .allMatch(one -> one.isUp() && one.core.membership().equals(leader.core.membership()));
+                        .allMatch(simMember ->
+                                simMember.isUp() && simMember.core.membership().equals(leader.core.membership()));
         int choice = random.nextInt(4);
         if (choice == 0) {
             doubtAll();

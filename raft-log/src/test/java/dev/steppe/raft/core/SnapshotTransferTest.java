@@ -26,7 +26,7 @@ class SnapshotTransferTest {
         int totalBytes = 1 + random.nextInt(400);
         SnapshotTransfer transfer = new SnapshotTransfer();
         transfer.begin(new StoredSnapshot(7, 3, totalBytes, ONE), 0);
-        Deque<Long> answers = new ArrayDeque<>();
+        Deque<Long> responses = new ArrayDeque<>();
         long stored = 0;
         int pieces = 0;
         for (long nowNs = 0; stored < totalBytes; nowNs++) {
@@ -38,14 +38,14 @@ class SnapshotTransferTest {
                     if (transfer.offsetBytes() == stored) {
                         stored += transfer.inFlightBytes();
                     }
-                    answers.add(stored);
+                    responses.add(stored);
                     if (random.nextInt(4) == 0) {
-                        answers.addFirst(stored);
+                        responses.addFirst(stored);
                     }
                 }
             }
-            if (!answers.isEmpty() && random.nextInt(3) == 0) {
-                transfer.wants(random.nextBoolean() ? answers.removeFirst() : answers.removeLast(), nowNs);
+            if (!responses.isEmpty() && random.nextInt(3) == 0) {
+                transfer.wants(random.nextBoolean() ? responses.removeFirst() : responses.removeLast(), nowNs);
             }
             if (stored < totalBytes && random.nextInt(500) == 0) {
                 stored = 0;

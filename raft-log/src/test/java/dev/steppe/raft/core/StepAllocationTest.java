@@ -29,56 +29,56 @@ class StepAllocationTest {
 
     @Test
     void allocatesNothingAsALeader() {
-        OneCore one = new OneCore(3, 4, 1, 4).leadsAndHasCommitted();
-        lead(one, STEPS);
+        OneCore server = new OneCore(3, 4, 1, 4).leadsAndHasCommitted();
+        lead(server, STEPS);
         long before = allocatedBytes();
-        lead(one, STEPS);
+        lead(server, STEPS);
         long bytes = allocatedBytes() - before;
-        assertEquals(Role.LEADER, one.core.role());
-        assertEquals(2L * STEPS + 3, one.core.commitIndex());
+        assertEquals(Role.LEADER, server.core.role());
+        assertEquals(2L * STEPS + 3, server.core.commitIndex());
         assertTrue(bytes < (long) BYTES_PER_STEP_MAX * STEPS, "bytes for " + STEPS + " commands: " + bytes);
     }
 
-    private void lead(OneCore one, int count) {
+    private void lead(OneCore server, int count) {
         for (int i = 0; i < count; i++) {
-            one.core.step(proposed.set(1, 100), one.nowNs, one.output);
-            long last = one.core.logTerms().lastIndex();
-            one.core.step(forced.set(last, 0), one.nowNs, one.output);
-            one.core.step(readRequested.set(i), one.nowNs, one.output);
+            server.core.step(proposed.set(1, 100), server.nowNs, server.output);
+            long last = server.core.logTerms().lastIndex();
+            server.core.step(forced.set(last, 0), server.nowNs, server.output);
+            server.core.step(readRequested.set(i), server.nowNs, server.output);
             long round = 0;
-            for (int m = 0; m < one.output.messageCount(); m++) {
-                if (one.output.message(m).message() instanceof AppendRequest sent) {
+            for (int m = 0; m < server.output.messageCount(); m++) {
+                if (server.output.message(m).message() instanceof AppendRequest sent) {
                     round = Math.max(round, sent.roundId());
                 }
             }
-            reply.from(2, 0, 7, one.core.term(), OneCore.INCARNATION)
+            reply.from(2, 0, 7, server.core.term(), OneCore.INCARNATION)
                     .round(round)
                     .accepting(last, last);
-            one.core.step(arrived.set(reply), one.nowNs, one.output);
-            one.nowNs += i % 8 == 0 ? OneCore.TIMES.heartbeatNs() : 1;
-            one.core.step(RaftInput.Signal.TIME_PASSED, one.nowNs, one.output);
+            server.core.step(arrived.set(reply), server.nowNs, server.output);
+            server.nowNs += i % 8 == 0 ? OneCore.TIMES.heartbeatNs() : 1;
+            server.core.step(RaftInput.Signal.TIME_PASSED, server.nowNs, server.output);
         }
     }
 
     @Test
     void allocatesNothingAsAFollower() {
-        OneCore one = new OneCore(3, 4, 1, 4);
-        follow(one, STEPS);
+        OneCore server = new OneCore(3, 4, 1, 4);
+        follow(server, STEPS);
         long before = allocatedBytes();
-        follow(one, STEPS);
+        follow(server, STEPS);
         long bytes = allocatedBytes() - before;
-        assertEquals(2L * STEPS + 2, one.core.logTerms().lastIndex());
+        assertEquals(2L * STEPS + 2, server.core.logTerms().lastIndex());
         assertTrue(bytes < (long) BYTES_PER_STEP_MAX * STEPS, "bytes for " + STEPS + " appends: " + bytes);
     }
 
-    private void follow(OneCore one, int count) {
+    private void follow(OneCore server, int count) {
         for (int i = 0; i < count; i++) {
-            long last = one.core.logTerms().lastIndex();
+            long last = server.core.logTerms().lastIndex();
             request.from(2, 0, 7, 4).after(last, 4, last).entries(4, 1, 100).round(i + 1L);
-            one.core.step(arrived.set(request), one.nowNs, one.output);
-            one.core.step(forced.set(last + 1, 0), one.nowNs, one.output);
-            one.nowNs += 10;
-            one.core.step(RaftInput.Signal.TIME_PASSED, one.nowNs, one.output);
+            server.core.step(arrived.set(request), server.nowNs, server.output);
+            server.core.step(forced.set(last + 1, 0), server.nowNs, server.output);
+            server.nowNs += 10;
+            server.core.step(RaftInput.Signal.TIME_PASSED, server.nowNs, server.output);
         }
     }
 }

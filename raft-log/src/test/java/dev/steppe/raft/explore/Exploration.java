@@ -356,9 +356,9 @@ public final class Exploration {
         }
     }
 
-    private int compare(int one, int other) {
-        int order = Long.compareUnsigned(candidates[2 * one], candidates[2 * other]);
-        return order != 0 ? order : Long.compareUnsigned(candidates[2 * one + 1], candidates[2 * other + 1]);
+    private int compare(int left, int right) {
+        int order = Long.compareUnsigned(candidates[2 * left], candidates[2 * right]);
+        return order != 0 ? order : Long.compareUnsigned(candidates[2 * left + 1], candidates[2 * right + 1]);
     }
 
     /** The number of different states that renaming this one gives. */

@@ -37,7 +37,7 @@ class LeaseExplorationTest {
             lose
             """;
 
-    /** The leader has told a follower to stand, whose ask goes past those who hear a leader. */
+    /** The leader has told a follower to stand, whose request goes past those who hear a leader. */
     private static final String TWO_IS_TOLD = ONE_LEADS + """
             transfer 1 2
             deliver 1>2 TimeoutNow

@@ -143,7 +143,7 @@ class QuarantineExplorationTest {
                 .holds("doubtful disks", DOUBT_ENDED, QUARANTINED_REFUSES_VOTE, LEADER_ELECTED);
     }
 
-    private static Finding lateAnswer(int packets) {
+    private static Finding lateResponse(int packets) {
         Bounds bounds = Bounds.of(3).terms(2).ballots(4).rounds(5).damages(1).withReliableHeartbeats();
         return Exploration.after(ITS_ANSWER_IS_LATE, bounds.packets(packets))
                 .holds("a damaged disk and a late answer", EARLIER_INCARNATION_IGNORED, QUARANTINE_ENDED);
@@ -181,7 +181,7 @@ class QuarantineExplorationTest {
 
     @Test
     void ignoresMessagesOfEarlierIncarnations() {
-        assertTrue(lateAnswer(7).isComplete());
+        assertTrue(lateResponse(7).isComplete());
         assertTrue(lateVote(13).isComplete());
     }
 
@@ -198,7 +198,7 @@ class QuarantineExplorationTest {
         assertTrue(staleLeader(8).isComplete());
         assertTrue(heals(9).isComplete());
         assertTrue(floor(9).isComplete());
-        assertTrue(lateAnswer(10).isComplete());
+        assertTrue(lateResponse(10).isComplete());
         assertTrue(lateVote(14).isComplete());
         assertTrue(doubts(7).isComplete());
     }

@@ -141,12 +141,12 @@ final class WorldMachine {
     private boolean campaign(int event, World world) {
         int id = Event.memberOf(event);
         int timeout = Event.TIMEOUT.at(id, 0);
-        StepResult asked = result(world.members[id - 1], timeout);
+        StepResult requested = result(world.members[id - 1], timeout);
         change(world, timeout, false);
-        for (int i = 0; i < asked.sentCount(); i++) {
-            int voterId = machine.packets().get(asked.sent(i)).toMember();
+        for (int i = 0; i < requested.sentCount(); i++) {
+            int voterId = machine.packets().get(requested.sent(i)).toMember();
             if (((Event.argumentOf(event) >>> (voterId - 1)) & 1) != 0) {
-                int question = Event.deliver(asked.sent(i));
+                int question = Event.deliver(requested.sent(i));
                 StepResult answered = result(world.members[voterId - 1], question);
                 change(world, question, false);
                 if (answered.sentCount() != 1) {
@@ -164,17 +164,17 @@ final class WorldMachine {
         int otherId = Event.argumentOf(event);
         int before = world.members[at];
         int otherBefore = world.members[otherId - 1];
-        StepResult asked = result(before, event);
+        StepResult requested = result(before, event);
         change(world, event, false);
-        for (int i = 0; i < asked.sentCount(); i++) {
-            if (machine.packets().get(asked.sent(i)).toMember() == otherId) {
-                int question = Event.deliver(asked.sent(i));
+        for (int i = 0; i < requested.sentCount(); i++) {
+            if (machine.packets().get(requested.sent(i)).toMember() == otherId) {
+                int question = Event.deliver(requested.sent(i));
                 StepResult answered = result(world.members[otherId - 1], question);
                 change(world, question, false);
                 for (int j = 0; j < answered.sentCount(); j++) {
-                    int answer = Event.deliver(answered.sent(j));
-                    bootstrapMarks |= result(world.members[at], answer).marks();
-                    change(world, answer, true);
+                    int response = Event.deliver(answered.sent(j));
+                    bootstrapMarks |= result(world.members[at], response).marks();
+                    change(world, response, true);
                 }
             }
         }

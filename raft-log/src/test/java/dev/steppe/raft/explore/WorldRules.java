@@ -14,8 +14,9 @@ import dev.steppe.raft.explore.symmetry.Groups;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Rules about several members and about the history, with the names of {@code engine/docs/internals/checks.md#replicated-log}:
- * R1, R3, R4, R5, R7, R8, R9, R10, R11, R12 and C1. Rules about one member are checked in its step.
+ * Rules about several members and about the history, with the names of
+ * {@code engine/docs/internals/checks.md#replicated-log}: R1, R3, R4, R5, R7, R8, R9, R10, R11, R12 and C1. Rules about
+ * one member are checked in its step.
  */
 final class WorldRules {
     private final MemberMachine machine;
@@ -111,10 +112,11 @@ final class WorldRules {
     }
 
     /** A member with a damaged disk may have forgotten a vote; rule R1 checks that this does no harm. */
-    private boolean isOfOneMemory(Packet one, Packet other, int voterId, World world) {
-        boolean isSameDirectory = one.message().directoryId() == other.message().directoryId();
+    private boolean isOfOneMemory(Packet left, Packet right, int voterId, World world) {
+        boolean isSameDirectory =
+                left.message().directoryId() == right.message().directoryId();
         return (isSameDirectory
-                        && one.message().incarnation() == other.message().incarnation())
+                        && left.message().incarnation() == right.message().incarnation())
                 || machine.get(world.members[voterId - 1]).past().damages() == 0;
     }
 
@@ -128,17 +130,17 @@ final class WorldRules {
         }
     }
 
-    private void checkMatching(int one, int other) {
-        if (one == other) {
+    private void checkMatching(int left, int right) {
+        if (left == right) {
             return;
         }
-        long pair = ((long) Math.min(one, other) << 32) | Math.max(one, other);
+        long pair = ((long) Math.min(left, right) << 32) | Math.max(left, right);
         if (agreeing.contains(pair)) {
             return;
         }
-        for (int index = Math.min(logs.lastIndex(one), logs.lastIndex(other)); index > 0; index--) {
-            int inOne = logs.prefix(one, index);
-            int inOther = logs.prefix(other, index);
+        for (int index = Math.min(logs.lastIndex(left), logs.lastIndex(right)); index > 0; index--) {
+            int inOne = logs.prefix(left, index);
+            int inOther = logs.prefix(right, index);
             boolean isSameEntry = logs.lastTerm(inOne) == logs.lastTerm(inOther);
             check(!isSameEntry || inOne == inOther, "R3 two logs differ before an equal entry at", index);
         }
@@ -165,15 +167,15 @@ final class WorldRules {
     /** Every vote ever given is still in flight. */
     private void checkVotes(World world, int voterId) {
         for (int i = 0; i < world.packetCount; i++) {
-            Packet one = machine.packets().get(world.packets[i]);
-            for (int j = i + 1; one.isVote() && one.fromMember() == voterId && j < world.packetCount; j++) {
+            Packet packet = machine.packets().get(world.packets[i]);
+            for (int j = i + 1; packet.isVote() && packet.fromMember() == voterId && j < world.packetCount; j++) {
                 Packet other = machine.packets().get(world.packets[j]);
                 boolean isSecond = other.isVote()
                         && other.fromMember() == voterId
-                        && other.voteTerm() == one.voteTerm()
-                        && isOfOneMemory(one, other, voterId, world)
-                        && other.toMember() != one.toMember();
-                check(!isSecond, "R7 a second vote in term", isSecond ? one.voteTerm() : 0);
+                        && other.voteTerm() == packet.voteTerm()
+                        && isOfOneMemory(packet, other, voterId, world)
+                        && other.toMember() != packet.toMember();
+                check(!isSecond, "R7 a second vote in term", isSecond ? packet.voteTerm() : 0);
             }
         }
     }

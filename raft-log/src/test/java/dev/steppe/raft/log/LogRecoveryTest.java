@@ -279,12 +279,12 @@ final class LogRecoveryTest {
         // The same member, generation, offsets, indexes and terms, but another preceding entry: only the chain differs.
         List<byte[]> contents = new ArrayList<>();
         for (String first : List.of("a", "b")) {
-            MemoryDisk one = new MemoryDisk();
-            OpenLog open = openClean(one);
+            MemoryDisk disk = new MemoryDisk();
+            OpenLog open = openClean(disk);
             writeForced(open.log(), 1, first);
             writeForced(open.log(), 1, "next");
             open.close();
-            contents.add(one.content(FIRST));
+            contents.add(disk.content(FIRST));
         }
         int offset = SegmentLayout.FRAMES_OFFSET + 56 + 32;
         System.arraycopy(contents.get(1), offset, contents.get(0), offset, 200);

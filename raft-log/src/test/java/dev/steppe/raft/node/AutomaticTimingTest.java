@@ -32,7 +32,9 @@ class AutomaticTimingTest {
     }
 
     private static boolean allGoBy(InvokedGroup group, long wantedMs) {
-        return group.servers.stream().filter(server -> server.node != null).allMatch(one -> timeoutMs(one) == wantedMs);
+        return group.servers.stream()
+                .filter(server -> server.node != null)
+                .allMatch(server -> timeoutMs(server) == wantedMs);
     }
 
     /** Commands that take {@code roundCount} rounds each: the network is paused in between. */

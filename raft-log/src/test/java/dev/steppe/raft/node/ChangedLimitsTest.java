@@ -236,8 +236,8 @@ class ChangedLimitsTest {
             group.network.deliverAll(10_000);
             group.clock.advanceNs(1_000_000);
         }
-        String sentence = leader.halts.halts().get(0).sentence();
-        assertTrue(sentence.contains("raise its frameMaxBytes on every member"), sentence);
+        String message = leader.halts.halts().get(0).sentence();
+        assertTrue(message.contains("raise its frameMaxBytes on every member"), message);
         leader.stop();
         others.get(1).start();
         commit(group, 10, 1_000);

@@ -17,16 +17,16 @@ class ChangedTimingTest {
     private static final RaftConfig.Timing SLOW = new RaftConfig.Timing(100, 5_000, 10_000);
     private static final RaftConfig.Timing QUICK = new RaftConfig.Timing(100, 500, 1_000);
 
-    private final List<String> answers = new ArrayList<>();
+    private final List<String> responses = new ArrayList<>();
     private final ReadListener listener = new ReadListener() {
         @Override
         public void onReadable(long appliedIndex) {
-            answers.add("up to " + appliedIndex);
+            responses.add("up to " + appliedIndex);
         }
 
         @Override
         public void onRefused(String reason) {
-            answers.add("refused");
+            responses.add("refused");
         }
     };
 
@@ -58,7 +58,7 @@ class ChangedTimingTest {
         assertEquals(old, group.leader());
         old.node.read(listener);
         old.node.doWork();
-        assertEquals(1, answers.size(), "there is no lease, so nothing is tested");
+        assertEquals(1, responses.size(), "there is no lease, so nothing is tested");
         for (Server server : group.servers) {
             if (server != old) {
                 group.network.cut(old.identity(), server.identity());
@@ -72,6 +72,6 @@ class ChangedTimingTest {
         for (int turn = 0; turn < 5; turn++) {
             old.node.doWork();
         }
-        assertEquals(1, answers.size(), () -> "answered without the others: " + answers);
+        assertEquals(1, responses.size(), () -> "answered without the others: " + responses);
     }
 }

@@ -54,7 +54,7 @@ class EntryValidatorTest {
         public void onDown(Link link, LinkDown reason) {}
 
         @Override
-        public void onRefused(String address, String sentence) {}
+        public void onRefused(String address, String message) {}
     }
 
     private Server aloneWithAForger() throws OperatingFault {

@@ -37,7 +37,7 @@ class FailStopTest {
         assertTrue(unknownCount > SEEDS, "it stopped in the middle of its work");
     }
 
-    /** Returns how many proposals had no answer by then. */
+    /** Returns how many proposals had no response by then. */
     private long stopAtSomePoint(int seed) {
         String world = "seed " + seed;
         Random random = new Random(seed);

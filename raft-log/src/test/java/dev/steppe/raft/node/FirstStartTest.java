@@ -82,11 +82,11 @@ class FirstStartTest {
         wiped.disk = new MemoryDisk();
         wiped.start();
         group.until(
-                () -> start(wiped).awaited().stream().allMatch(one -> one.reason() == Reason.OTHER_DIRECTORY),
+                () -> start(wiped).awaited().stream().allMatch(awaited -> awaited.reason() == Reason.OTHER_DIRECTORY),
                 "it says " + start(wiped));
         assertEquals(2, start(wiped).awaited().size());
-        String sentence = start(wiped).awaited().get(0).sentence();
-        assertTrue(sentence.endsWith("remove member " + wiped.id + " and add it as a learner"), sentence);
+        String message = start(wiped).awaited().get(0).sentence();
+        assertTrue(message.endsWith("remove member " + wiped.id + " and add it as a learner"), message);
     }
 
     private static boolean isPinned(Server server) {

@@ -148,24 +148,24 @@ class InvokedGroupTest {
         InvokedGroup group = new InvokedGroup(3, 9);
         commit(group, 50);
         Server leader = group.leader();
-        List<Long> answers = new ArrayList<>();
+        List<Long> responses = new ArrayList<>();
         ReadListener listener = new ReadListener() {
             @Override
             public void onReadable(long appliedIndex) {
-                answers.add(leader.machine.appliedIndex);
+                responses.add(leader.machine.appliedIndex);
                 assertEquals(appliedIndex, leader.machine.appliedIndex);
             }
 
             @Override
             public void onRefused(String reason) {
-                answers.add(-1L);
+                responses.add(-1L);
             }
         };
         long committed = leader.node.status().indexes().commitIndex();
         assertEquals(ProposeVerdict.ACCEPTED, leader.node.read(listener));
-        assertEquals(List.of(), answers);
-        group.until(() -> !answers.isEmpty(), "no answer");
-        assertTrue(answers.get(0) >= committed);
+        assertEquals(List.of(), responses);
+        group.until(() -> !responses.isEmpty(), "no answer");
+        assertTrue(responses.get(0) >= committed);
         for (Server other : group.servers) {
             if (other != leader) {
                 assertEquals(ProposeVerdict.NOT_LEADER, other.node.read(listener));
@@ -216,10 +216,10 @@ class InvokedGroupTest {
     void ignoresMessagesOfAPeerInTheNameOfAnother() throws OperatingFault {
         InvokedGroup group = new InvokedGroup(3, 17);
         group.leader();
-        Server one = group.servers.get(0);
+        Server server = group.servers.get(0);
         Server liar = group.servers.get(2);
         liar.crash(PowerLossModel.LOSE_ALL);
-        long droppedCount = one.node.droppedFrameCount();
+        long droppedCount = server.node.droppedFrameCount();
         UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
         int length = new RaftMessageEncoder(InvokedGroup.CLUSTER_ID)
                 .encode(new AppendRequest().from(2, 0, 1, 1_000).after(0, 0, 0), frame, 0);
@@ -240,10 +240,10 @@ class InvokedGroupTest {
                     public void onDown(Link link, LinkDown reason) {}
 
                     @Override
-                    public void onRefused(String address, String sentence) {}
+                    public void onRefused(String address, String message) {}
                 });
-        group.until(() -> one.node.droppedFrameCount() == droppedCount + 1, "the frame is taken");
-        assertTrue(one.node.status().term() < 1_000);
+        group.until(() -> server.node.droppedFrameCount() == droppedCount + 1, "the frame is taken");
+        assertTrue(server.node.status().term() < 1_000);
     }
 
     @Test
@@ -281,7 +281,7 @@ class InvokedGroupTest {
                     }
 
                     @Override
-                    public void onRefused(String address, String sentence) {}
+                    public void onRefused(String address, String message) {}
                 });
         group.until(() -> unsupported.size() == 2, "not both answer");
         assertEquals(List.of((short) 900, (short) 900), unsupported);

@@ -121,13 +121,13 @@ class NewReleaseTest {
         commit(group, 10);
         group.agree();
         takeSnapshots(group);
-        Server one = group.server(1);
-        one.crash(PowerLossModel.KEEP_ALL);
-        one.build = machine -> {
+        Server server = group.server(1);
+        server.crash(PowerLossModel.KEEP_ALL);
+        server.build = machine -> {
             machine.seed = 7;
             machine.error = 1;
         };
-        assertThrows(OperatingFault.class, one::open, "its own snapshot is compared again");
+        assertThrows(OperatingFault.class, server::open, "its own snapshot is compared again");
     }
 
     /** An undeclared change of the hash looks like a different state. */

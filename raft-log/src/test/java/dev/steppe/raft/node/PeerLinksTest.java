@@ -62,8 +62,8 @@ class PeerLinksTest {
             }
 
             @Override
-            public void onRefused(String address, String sentence) {
-                throw new AssertionError("no member is dialled: " + address + ", " + sentence);
+            public void onRefused(String address, String message) {
+                throw new AssertionError("no member is dialled: " + address + ", " + message);
             }
         });
         return peer;
@@ -151,8 +151,8 @@ class PeerLinksTest {
             public void onDown(Link link, LinkDown reason) {}
 
             @Override
-            public void onRefused(String address, String sentence) {
-                said.add(sentence);
+            public void onRefused(String address, String message) {
+                said.add(message);
             }
         });
         network.deliverAll(100);

@@ -79,7 +79,7 @@ class PinnedLinksTest {
             }
 
             @Override
-            public void onRefused(String address, String sentence) {}
+            public void onRefused(String address, String message) {}
         });
         network.deliverAll(1_000);
         return peer;
@@ -187,6 +187,6 @@ class PinnedLinksTest {
         public void onDown(Link link, LinkDown reason) {}
 
         @Override
-        public void onRefused(String address, String sentence) {}
+        public void onRefused(String address, String message) {}
     }
 }

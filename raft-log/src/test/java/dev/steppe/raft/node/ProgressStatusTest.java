@@ -56,7 +56,7 @@ class ProgressStatusTest {
 
     private static FollowerProgress of(Server leader, Server follower) {
         return progress(leader).followers().stream()
-                .filter(one -> one.memberId() == follower.id)
+                .filter(progress -> progress.memberId() == follower.id)
                 .findFirst()
                 .orElseThrow();
     }

@@ -20,7 +20,7 @@ final class ProposalRecord {
 
     private final Map<Long, Outcome> outcomes = new TreeMap<>();
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
-    private final Map<Long, RaftServer<Long>> askedServers = new TreeMap<>();
+    private final Map<Long, RaftServer<Long>> requestedServers = new TreeMap<>();
     private final AtomicLong nextNumber = new AtomicLong();
     private String fault = "";
 
@@ -31,7 +31,7 @@ final class ProposalRecord {
         buffer.setMemory(0, length, (byte) 0x5A);
         buffer.putLong(0, number);
         note(number, Outcome.WAITING);
-        noteAsked(number, server);
+        noteRequested(number, server);
         ProposeVerdict verdict = server.propose(buffer, 0, length, new ProposalListener<>() {
             @Override
             public void onApplied(long index, long term, Long result) {
@@ -56,8 +56,8 @@ final class ProposalRecord {
 
     /** {@code server} was killed: the outcome of its open proposals is unknown. */
     synchronized void died(RaftServer<Long> server) {
-        askedServers.forEach((number, asked) -> {
-            if (asked.equals(server) && outcomes.get(number) == Outcome.WAITING) {
+        requestedServers.forEach((number, requested) -> {
+            if (requested.equals(server) && outcomes.get(number) == Outcome.WAITING) {
                 note(number, Outcome.UNKNOWN);
             }
         });
@@ -80,8 +80,8 @@ final class ProposalRecord {
         return fault;
     }
 
-    private synchronized void noteAsked(long number, RaftServer<Long> server) {
-        askedServers.put(number, server);
+    private synchronized void noteRequested(long number, RaftServer<Long> server) {
+        requestedServers.put(number, server);
     }
 
     private synchronized void note(long number, Outcome outcome) {

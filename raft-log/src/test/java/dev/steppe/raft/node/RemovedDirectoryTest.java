@@ -82,8 +82,8 @@ class RemovedDirectoryTest {
     private void assertNoticed() {
         pass(NOTICED_MS);
         assertEquals(1, halts.halts().size());
-        String sentence = halts.halts().get(0).sentence();
-        assertTrue(sentence.contains("the data directory " + data() + " was removed or emptied"), sentence);
+        String message = halts.halts().get(0).sentence();
+        assertTrue(message.contains("the data directory " + data() + " was removed or emptied"), message);
         assertEquals(ProposeVerdict.CLOSED, proposalRecord.propose(node, 100));
     }
 

@@ -249,8 +249,8 @@ final class RescuedGroupTest {
                 }
 
                 @Override
-                public void onRefused(String address, String sentence) {
-                    refusals.add(sentence);
+                public void onRefused(String address, String message) {
+                    refusals.add(message);
                 }
             });
             group.until(() -> !refusals.isEmpty(), "no member answers");
@@ -266,7 +266,7 @@ final class RescuedGroupTest {
         MemoryDisk copy = disk.copy();
         AssertionError refusal = assertThrows(AssertionError.class, () -> group.refound(id, NEW, copy));
         group.servers.remove(group.servers.size() - 1);
-        String sentence = String.valueOf(refusal.getCause().getMessage());
-        assertTrue(sentence.contains("belongs to member " + id + " of cluster " + InvokedGroup.CLUSTER_ID), sentence);
+        String message = String.valueOf(refusal.getCause().getMessage());
+        assertTrue(message.contains("belongs to member " + id + " of cluster " + InvokedGroup.CLUSTER_ID), message);
     }
 }

@@ -58,9 +58,9 @@ class SkippedCommandTest {
     }
 
     private static SkippedEntry advised(Server server) {
-        String sentence = server.halts.halts().get(0).sentence();
-        Matcher advice = ADVICE.matcher(sentence);
-        assertTrue(advice.find(), sentence);
+        String message = server.halts.halts().get(0).sentence();
+        Matcher advice = ADVICE.matcher(message);
+        assertTrue(advice.find(), message);
         return new SkippedEntry(Long.parseLong(advice.group(1)), Long.parseLong(advice.group(2)));
     }
 

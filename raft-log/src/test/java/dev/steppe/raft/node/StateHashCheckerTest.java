@@ -165,7 +165,7 @@ class StateHashCheckerTest {
         }
 
         @Override
-        public void onRefused(String address, String sentence) {}
+        public void onRefused(String address, String message) {}
     }
 
     /** Sent alone, each report would cost a TLS record on both sides. */

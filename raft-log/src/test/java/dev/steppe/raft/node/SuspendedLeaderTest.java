@@ -15,16 +15,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases of a leader whose machine is suspended, so that its monotonic clock stops. */
 class SuspendedLeaderTest {
-    private final List<String> answers = new ArrayList<>();
+    private final List<String> responses = new ArrayList<>();
     private final ReadListener listener = new ReadListener() {
         @Override
         public void onReadable(long appliedIndex) {
-            answers.add("up to " + appliedIndex);
+            responses.add("up to " + appliedIndex);
         }
 
         @Override
         public void onRefused(String reason) {
-            answers.add("refused");
+            responses.add("refused");
         }
     };
 
@@ -54,7 +54,7 @@ class SuspendedLeaderTest {
         }
     }
 
-    private void ask(Server server) {
+    private void request(Server server) {
         server.node.read(listener);
         server.node.doWork();
     }
@@ -64,17 +64,17 @@ class SuspendedLeaderTest {
     void answersNoStaleReadWhenItWakes(long seed) {
         InvokedGroup group = leasing(seed);
         Server old = group.leader();
-        ask(old);
-        assertEquals(1, answers.size(), "there is no lease, so nothing is tested");
+        request(old);
+        assertEquals(1, responses.size(), "there is no lease, so nothing is tested");
         cutOff(group, old);
         group.suspend(old, 10_000);
         Server next = group.leader();
         assertNotEquals(old, next);
         group.proposalRecord.propose(next.node, 100);
         group.suspend(old, 100);
-        ask(old);
+        request(old);
         old.node.doWork();
-        assertEquals(1, answers.size(), () -> "answered without the others: " + answers);
+        assertEquals(1, responses.size(), () -> "answered without the others: " + responses);
     }
 
     /** Its clock continues: the leader has read it, and then its process is paused for seconds. */
@@ -92,7 +92,7 @@ class SuspendedLeaderTest {
         };
         old.node.doWork();
         old.node.doWork();
-        assertEquals(List.of("refused"), answers);
+        assertEquals(List.of("refused"), responses);
     }
 
     @Test
@@ -100,11 +100,11 @@ class SuspendedLeaderTest {
         InvokedGroup group = leasing(444);
         Server leader = group.leader();
         group.suspend(leader, 500);
-        ask(leader);
-        assertEquals(0, answers.size());
-        group.until(() -> answers.size() == 1, "no answer");
+        request(leader);
+        assertEquals(0, responses.size());
+        group.until(() -> responses.size() == 1, "no answer");
         group.round();
-        ask(leader);
-        assertEquals(2, answers.size(), "there is no lease any more");
+        request(leader);
+        assertEquals(2, responses.size(), "there is no lease any more");
     }
 }

@@ -151,10 +151,10 @@ class TcpGroupTest {
     private void spoilLogOf(int id) throws IOException {
         Path segment = directory.resolve("member-" + id).resolve("segments/segment-0000000000000001");
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ByteBuffer one = ByteBuffer.allocate(1);
-            channel.read(one, 10_000);
-            one.put(0, (byte) (one.get(0) ^ 8)).rewind();
-            channel.write(one, 10_000);
+            ByteBuffer buffer = ByteBuffer.allocate(1);
+            channel.read(buffer, 10_000);
+            buffer.put(0, (byte) (buffer.get(0) ^ 8)).rewind();
+            channel.write(buffer, 10_000);
         }
     }
 
@@ -165,9 +165,9 @@ class TcpGroupTest {
         MembershipChange change = new MembershipChange.AddLearner(new Membership.Server(4, 0, "no/such/place", 9));
         await(() -> {
             ChangeWords listener = new ChangeWords();
-            boolean isAsked = leader().changeMembership(change, listener) == ProposeVerdict.ACCEPTED;
-            await(() -> !isAsked || !listener.words.isEmpty());
-            return isAsked && listener.words.equals(List.of("done"));
+            boolean isRequested = leader().changeMembership(change, listener) == ProposeVerdict.ACCEPTED;
+            await(() -> !isRequested || !listener.words.isEmpty());
+            return isRequested && listener.words.equals(List.of("done"));
         });
         commit(100);
         agree(200);

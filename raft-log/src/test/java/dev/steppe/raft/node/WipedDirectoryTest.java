@@ -42,9 +42,9 @@ class WipedDirectoryTest {
         Server away = group.server(3);
         away.crash(PowerLossModel.LOSE_ALL);
         commit(group, 100);
-        Server one = group.server(1);
+        Server server = group.server(1);
         Server wiped = group.server(2);
-        one.crash(PowerLossModel.LOSE_ALL);
+        server.crash(PowerLossModel.LOSE_ALL);
         wipe(wiped);
         away.start();
         for (int round = 0; round < 8_000; round++) {
@@ -52,9 +52,9 @@ class WipedDirectoryTest {
             assertFalse(away.leads() || wiped.leads(), "a hollow member was elected in round " + round);
         }
         assertTrue(isQuarantined(wiped));
-        one.start();
+        server.start();
         commit(group, 10);
-        assertEquals(110, one.machine.commands.size(), "an acknowledged command is gone");
+        assertEquals(110, server.machine.commands.size(), "an acknowledged command is gone");
     }
 
     /** Once the old directory is pinned, its successor is refused until an operator changes the membership. */

@@ -47,9 +47,9 @@ class MembershipTest {
         assertThrows(IllegalArgumentException.class, () -> Membership.of(List.of(), servers(1)));
         assertThrows(IllegalArgumentException.class, () -> Membership.of(servers(1, 1), List.of()));
         assertThrows(IllegalArgumentException.class, () -> Membership.of(servers(1, 2), servers(2)));
-        Membership one = Membership.of(servers(1), List.of());
-        assertThrows(IllegalArgumentException.class, () -> one.without(1));
-        assertThrows(IllegalArgumentException.class, () -> one.demoted(1));
+        Membership membership = Membership.of(servers(1), List.of());
+        assertThrows(IllegalArgumentException.class, () -> membership.without(1));
+        assertThrows(IllegalArgumentException.class, () -> membership.demoted(1));
     }
 
     @Test

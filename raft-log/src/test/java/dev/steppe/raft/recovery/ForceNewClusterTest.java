@@ -144,8 +144,8 @@ final class ForceNewClusterTest {
     }
 
     private static void assertRefused(String part, ForceNewClusterVerdict verdict) {
-        String sentence = assertInstanceOf(Refused.class, verdict).sentence();
-        assertTrue(sentence.contains(part), sentence);
+        String message = assertInstanceOf(Refused.class, verdict).sentence();
+        assertTrue(message.contains(part), message);
     }
 
     private static Rescued rescued(ForceNewClusterVerdict verdict) {

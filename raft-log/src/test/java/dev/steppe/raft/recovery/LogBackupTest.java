@@ -41,8 +41,8 @@ final class LogBackupTest {
     }
 
     private static void assertRefused(String part, BackupVerdict verdict) {
-        String sentence = assertInstanceOf(Refused.class, verdict).sentence();
-        assertTrue(sentence.contains(part), sentence);
+        String message = assertInstanceOf(Refused.class, verdict).sentence();
+        assertTrue(message.contains(part), message);
     }
 
     @ParameterizedTest

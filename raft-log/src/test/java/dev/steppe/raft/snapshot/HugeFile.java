@@ -79,8 +79,8 @@ final class HugeFile implements SequentialFile {
     }
 
     private static boolean isContent(byte[] piece) {
-        for (byte one : piece) {
-            if (one != 0) {
+        for (byte b : piece) {
+            if (b != 0) {
                 return true;
             }
         }

@@ -243,11 +243,11 @@ final class SnapshotFileTest {
         return 64 + head.getInt(SnapshotLayout.MEMBERSHIP_BYTES) + head.getInt(SnapshotLayout.SESSIONS_BYTES) + 7 & -8;
     }
 
-    private void assertRefused(String sentence, String name, byte[] whole, int offset) throws OperatingFault {
+    private void assertRefused(String message, String name, byte[] whole, int offset) throws OperatingFault {
         byte[] changed = whole.clone();
         changed[offset] ^= 1;
         disk.putFile(name, changed);
-        assertTrue(refusal().contains(sentence), refusal());
+        assertTrue(refusal().contains(message), refusal());
         assertTrue(refusal().startsWith(name), refusal());
     }
 

@@ -45,9 +45,14 @@ final class SnapshotGoldenTest {
 
     @Test
     void writesTheGoldenBytesOfTheLaterFormat() throws OperatingFault, IOException {
-        SnapshotHeader usual = header(7);
+        SnapshotHeader defaultHeader = header(7);
         SnapshotHeader header = new SnapshotHeader(
-                usual.clusterId(), usual.position(), usual.stateHash(), usual.membership(), usual.sessions(), ORIGIN);
+                defaultHeader.clusterId(),
+                defaultHeader.position(),
+                defaultHeader.stateHash(),
+                defaultHeader.membership(),
+                defaultHeader.sessions(),
+                ORIGIN);
         try (SnapshotWriter writer =
                 new SnapshotWriter(disk.hold(), header, image(content(7, 20), 20), FORCE_EVERY_BYTES)) {
             assertEquals(SnapshotProgress.DONE, finish(writer));
@@ -57,7 +62,7 @@ final class SnapshotGoldenTest {
 
     @Test
     void readsTheGoldenBytes() throws OperatingFault, IOException {
-        assertEquals(StateOrigin.USUAL, originIn(GOLDEN));
+        assertEquals(StateOrigin.DEFAULT, originIn(GOLDEN));
     }
 
     @Test

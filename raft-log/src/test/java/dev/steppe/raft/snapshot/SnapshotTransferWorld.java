@@ -62,7 +62,7 @@ final class SnapshotTransferWorld {
             case 4 -> followerDisk.limitTo(Long.MAX_VALUE);
             case 5, 6 -> resend();
             case 7 -> changeSender();
-            case 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19 -> ask(random.nextInt(8) == 0);
+            case 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19 -> request(random.nextInt(8) == 0);
             case 20, 21 -> lose();
             default -> deliver(random.nextInt(4) > 0);
         }
@@ -78,7 +78,7 @@ final class SnapshotTransferWorld {
         changeSender();
         for (int round = 0; !hasNewest(); round++) {
             assertTrue(round < 100_000, () -> "stuck at " + nextOffsetBytes + " of " + newestIndex);
-            ask(false);
+            request(false);
             deliver(true);
             step();
         }
@@ -127,7 +127,7 @@ final class SnapshotTransferWorld {
         assertEquals(List.of(), provenStore(followerDirectory).refusals());
     }
 
-    private void ask(boolean isChangedOnTheWay) throws OperatingFault {
+    private void request(boolean isChangedOnTheWay) throws OperatingFault {
         assertNotNull(snapshot);
         ByteBuffer bytes = ByteBuffer.allocate(chunkMaxBytes);
         // A sender without a reply to the last chunk repeats it.

@@ -167,13 +167,13 @@ final class SequentialFileTest {
     void refusesMisuse(Disk kind) throws OperatingFault {
         try (StorageDirectory directory = hold(kind);
                 SequentialFile file = directory.create(NAME)) {
-            ByteBuffer one = direct(new byte[] {1}, 0, 1);
-            file.append(one.duplicate());
+            ByteBuffer buffer = direct(new byte[] {1}, 0, 1);
+            file.append(buffer.duplicate());
             assertThrows(InvariantBroken.class, file::publish);
             file.force();
             file.publish();
             assertThrows(InvariantBroken.class, file::publish);
-            assertThrows(InvariantBroken.class, () -> file.append(one.duplicate()));
+            assertThrows(InvariantBroken.class, () -> file.append(buffer.duplicate()));
             assertThrows(InvariantBroken.class, () -> file.read(1, ByteBuffer.allocateDirect(1)));
             assertThrows(InvariantBroken.class, () -> file.read(-1, ByteBuffer.allocateDirect(1)));
             assertThrows(InvariantBroken.class, () -> file.read(Long.MAX_VALUE, ByteBuffer.allocateDirect(1)));

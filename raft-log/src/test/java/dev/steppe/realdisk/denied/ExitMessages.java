@@ -8,18 +8,18 @@ import dev.steppe.realdisk.ServerChild;
 import dev.steppe.runtime.HaltSwitch;
 import java.util.stream.Stream;
 
-/** How a server ends that cannot go on: by its halt switch, with a sentence that says what was denied. */
+/** How a server ends that cannot go on: by its halt switch, with a message that says what was denied. */
 final class ExitMessages {
     private static final String SWITCH = "steppe halts: ";
 
     private ExitMessages() {}
 
-    /** It ends by itself, and says in one sentence which file it could not use, and why: one of {@code reasons}. */
+    /** It ends by itself, and says in a message which file it could not use, and why: one of {@code reasons}. */
     static void verifyFault(ServerChild child, String what, String... reasons) throws InterruptedException {
         assertEquals(HaltSwitch.FAULT, child.awaitEnd(), child::words);
-        String sentence = sentence(child);
-        assertTrue(sentence.contains(what), child::words);
-        assertTrue(Stream.of(reasons).anyMatch(sentence::contains), child::words);
+        String message = sentence(child);
+        assertTrue(message.contains(what), child::words);
+        assertTrue(Stream.of(reasons).anyMatch(message::contains), child::words);
     }
 
     /** As {@link #verifyFault}, before it acknowledged anything. */

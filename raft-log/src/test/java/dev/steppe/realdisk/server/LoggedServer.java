@@ -60,7 +60,7 @@ public final class LoggedServer {
     /** After how many acknowledgements the parent says it. */
     public static final int HEARD_STEP = 32;
 
-    private static final int PATIENCE = 500;
+    private static final int TIMEOUT = 500;
     private static final long CLUSTER_ID = 0x0D15C0L;
     private static final RaftConfig.Snapshots OFTEN = new RaftConfig.Snapshots(64 << 10, 16 << 10, 256 << 10);
 
@@ -162,15 +162,15 @@ public final class LoggedServer {
     }
 
     private void loadForEver() {
-        int patience = 0;
+        int timeout = 0;
         while (true) {
             // A log that was full before it knew accepts no more commands; one more shows whether it is refused.
-            boolean isProbeDue = patience > PATIENCE && underWay.get() < 2 * WINDOW;
+            boolean isProbeDue = timeout > TIMEOUT && underWay.get() < 2 * WINDOW;
             if (isPaused || unheardCount.get() >= UNHEARD_MAX || (underWay.get() >= WINDOW && !isProbeDue)) {
-                patience++;
+                timeout++;
                 LockSupport.parkNanos(20_000);
             } else {
-                patience = 0;
+                timeout = 0;
                 if (!isProposed()) {
                     noteRefusal();
                     LockSupport.parkNanos(1_000_000);
@@ -214,7 +214,7 @@ public final class LoggedServer {
                     try (BufferedReader in =
                             new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
                         for (String line = in.readLine(); line != null; line = in.readLine()) {
-                            answer(line);
+                            respond(line);
                         }
                         Runtime.getRuntime().halt(0);
                     } catch (IOException fault) {
@@ -226,7 +226,7 @@ public final class LoggedServer {
         listener.start();
     }
 
-    private void answer(String line) {
+    private void respond(String line) {
         if (line.equals("heard")) {
             unheardCount.addAndGet(-HEARD_STEP);
             return;

@@ -35,12 +35,12 @@ class MemoryNetworkTest {
 
     @Test
     void carriesFramesInOrderBothWays() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        connect(one, two);
-        one.send("a");
-        one.send("b");
-        two.send("x");
+        Party first = new Party(1);
+        Party second = new Party(2);
+        connect(first, second);
+        first.send("a");
+        first.send("b");
+        second.send("x");
         network.deliverAll(LIMIT_COUNT);
         assertEquals(
                 List.of("1 up 2", "1<2 x", "2 up 1", "2<1 a", "2<1 b"),
@@ -52,15 +52,15 @@ class MemoryNetworkTest {
 
     @Test
     void losesAndCountsAFrameForWhichTheReceiverHasNoSpace() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        connect(one, two);
-        two.full = true;
-        one.send("a");
+        Party first = new Party(1);
+        Party second = new Party(2);
+        connect(first, second);
+        second.full = true;
+        first.send("a");
         network.deliverAll(LIMIT_COUNT);
         assertEquals(1, network.untakenCount());
-        two.full = false;
-        one.send("b");
+        second.full = false;
+        first.send("b");
         network.deliverAll(LIMIT_COUNT);
         assertEquals(1, network.untakenCount());
         assertTrue(trace.contains("2<1 b"));
@@ -76,64 +76,64 @@ class MemoryNetworkTest {
 
     @Test
     void delaysFramesOfAOneWayPartitionUntilItHeals() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        connect(one, two);
+        Party first = new Party(1);
+        Party second = new Party(2);
+        connect(first, second);
         trace.clear();
-        network.cut(one.self, two.self);
-        one.send("held");
-        two.send("passes");
+        network.cut(first.self, second.self);
+        first.send("held");
+        second.send("passes");
         network.deliverAll(LIMIT_COUNT);
         assertEquals(List.of("1<2 passes"), trace);
-        network.heal(one.self, two.self);
+        network.heal(first.self, second.self);
         network.deliverAll(LIMIT_COUNT);
         assertEquals(List.of("1<2 passes", "2<1 held"), trace);
     }
 
     @Test
     void connectsAcrossAPartitionOnlyAfterItHeals() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        network.cut(two.self, one.self);
-        two.transport.listen("two", RAFT, two);
-        one.transport.dial("two", PeerPolicy.server(2), one);
+        Party first = new Party(1);
+        Party second = new Party(2);
+        network.cut(second.self, first.self);
+        second.transport.listen("two", RAFT, second);
+        first.transport.dial("two", PeerPolicy.server(2), first);
         network.deliverAll(LIMIT_COUNT);
         assertEquals(List.of("1 refused by two: two did not answer."), trace);
-        network.heal(two.self, one.self);
+        network.heal(second.self, first.self);
         network.deliverAll(LIMIT_COUNT);
         assertEquals(List.of("2 up 1", "1 up 2"), trace.subList(1, 3));
     }
 
     @Test
     void losesFramesInFlightWhenSeveredAndDialsAgain() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        connect(one, two);
+        Party first = new Party(1);
+        Party second = new Party(2);
+        connect(first, second);
         trace.clear();
-        one.send("lost");
-        Link old = one.link;
-        network.sever(two.self, one.self);
+        first.send("lost");
+        Link old = first.link;
+        network.sever(second.self, first.self);
         assertEquals(OfferVerdict.CLOSED, old.offer(new UnsafeBuffer(new byte[1]), 0, 1));
         network.deliverAll(LIMIT_COUNT);
         assertEquals(
                 List.of("1 down FAULT", "1 up 2", "2 down FAULT", "2 up 1"),
                 trace.stream().sorted().toList());
-        one.send("again");
+        first.send("again");
         network.deliverAll(LIMIT_COUNT);
         assertEquals("2<1 again", trace.get(4));
     }
 
     @Test
     void deliversWhatWasSentBeforeAnOrderlyClose() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        connect(one, two);
+        Party first = new Party(1);
+        Party second = new Party(2);
+        connect(first, second);
         trace.clear();
-        one.send("last words");
-        one.link.close();
-        one.link.close();
-        assertEquals(OfferVerdict.CLOSED, one.link.offer(new UnsafeBuffer(new byte[1]), 0, 1));
-        two.send("to nobody");
+        first.send("last words");
+        first.link.close();
+        first.link.close();
+        assertEquals(OfferVerdict.CLOSED, first.link.offer(new UnsafeBuffer(new byte[1]), 0, 1));
+        second.send("to nobody");
         network.deliverAll(4);
         assertTrue(trace.indexOf("2<1 last words") < trace.indexOf("2 down CLOSED_BY_PEER"), trace.toString());
         assertTrue(trace.contains("1 down CLOSED_HERE"));
@@ -142,11 +142,11 @@ class MemoryNetworkTest {
 
     @Test
     void findsAPeerAgainAfterItsRestart() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        connect(one, two);
+        Party first = new Party(1);
+        Party second = new Party(2);
+        connect(first, second);
         trace.clear();
-        two.transport.close();
+        second.transport.close();
         assertEquals(List.of("2 down CLOSED_HERE"), trace);
         network.deliverAll(LIMIT_COUNT);
         assertEquals(
@@ -156,55 +156,55 @@ class MemoryNetworkTest {
         reborn.transport.listen("two", RAFT, reborn);
         network.deliverAll(LIMIT_COUNT);
         assertEquals(List.of("2 up 1", "1 up 2"), trace.subList(3, 5));
-        assertThrows(OperatingFault.class, () -> two.transport.listen("elsewhere", RAFT, two));
+        assertThrows(OperatingFault.class, () -> second.transport.listen("elsewhere", RAFT, second));
     }
 
     @Test
     void dropsAndDuplicatesByTheFaultPolicy() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        connect(one, two);
+        Party first = new Party(1);
+        Party second = new Party(2);
+        connect(first, second);
         trace.clear();
         network.judgeBy((from, to, buffer, offset, length) -> switch (buffer.getByte(offset)) {
             case 'd' -> FrameFault.DROP;
             case 't' -> FrameFault.DUPLICATE;
             default -> FrameFault.DELIVER;
         });
-        one.send("drop");
-        one.send("twice");
-        one.send("once");
+        first.send("drop");
+        first.send("twice");
+        first.send("once");
         network.deliverAll(LIMIT_COUNT);
         assertEquals(List.of("2<1 twice", "2<1 once", "2<1 twice"), trace);
     }
 
     @Test
     void pushesBackWhenTooMuchIsUnderWay() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        connect(one, two);
+        Party first = new Party(1);
+        Party second = new Party(2);
+        connect(first, second);
         UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
-        assertEquals(OfferVerdict.SENT, one.link.offer(frame, 0, 64));
-        assertEquals(OfferVerdict.SENT, one.link.offer(frame, 0, 64));
-        assertEquals(OfferVerdict.BACK_PRESSURED, one.link.offer(frame, 0, 1));
-        assertEquals(OfferVerdict.SENT, two.link.offer(frame, 0, 1), "the other direction is not concerned");
+        assertEquals(OfferVerdict.SENT, first.link.offer(frame, 0, 64));
+        assertEquals(OfferVerdict.SENT, first.link.offer(frame, 0, 64));
+        assertEquals(OfferVerdict.BACK_PRESSURED, first.link.offer(frame, 0, 1));
+        assertEquals(OfferVerdict.SENT, second.link.offer(frame, 0, 1), "the other direction is not concerned");
         network.deliverAll(LIMIT_COUNT);
-        assertEquals(OfferVerdict.SENT, one.link.offer(frame, 0, 64));
+        assertEquals(OfferVerdict.SENT, first.link.offer(frame, 0, 64));
     }
 
     @Test
     void allocatesNothingOnceWarm() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        connect(one, two);
+        Party first = new Party(1);
+        Party second = new Party(2);
+        connect(first, second);
         long[] received = new long[1];
-        two.onFrame = length -> received[0] += length;
+        second.onFrame = length -> received[0] += length;
         UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
         long allocatedBytes = Long.MAX_VALUE;
         // The smallest of several rounds: the compiler may allocate in some of them.
         for (int round = 0; round < 20; round++) {
             long before = allocatedBytes();
             for (int i = 0; i < 10_000; i++) {
-                one.link.offer(frame, 0, 64);
+                first.link.offer(frame, 0, 64);
                 network.deliverOne(i);
             }
             allocatedBytes = Math.min(allocatedBytes, allocatedBytes() - before);
@@ -219,19 +219,19 @@ class MemoryNetworkTest {
 
     @Test
     void refusesFramesOutOfRange() throws OperatingFault {
-        Party one = new Party(1);
-        connect(one, new Party(2));
+        Party party = new Party(1);
+        connect(party, new Party(2));
         UnsafeBuffer frame = new UnsafeBuffer(new byte[65]);
-        assertThrows(InvariantBroken.class, () -> one.link.offer(frame, 0, 65));
-        assertThrows(InvariantBroken.class, () -> one.link.offer(frame, 0, 0));
+        assertThrows(InvariantBroken.class, () -> party.link.offer(frame, 0, 65));
+        assertThrows(InvariantBroken.class, () -> party.link.offer(frame, 0, 0));
     }
 
     @Test
     void refusesAPeerOfAnotherClusterOrRegionOnBothSides() throws OperatingFault {
-        Party one = new Party(1);
+        Party party = new Party(1);
         Party foreign = new Party(new PeerIdentity(8, "eu", PeerRole.SERVER, 2, 0));
         Party remote = new Party(new PeerIdentity(7, "us", PeerRole.SERVER, 3, 0));
-        one.transport.listen("one", RAFT, one);
+        party.transport.listen("one", RAFT, party);
         foreign.transport.dial("one", PeerPolicy.server(1), foreign);
         remote.transport.dial("one", PeerPolicy.server(1), remote);
         network.deliverAll(LIMIT_COUNT);
@@ -246,20 +246,20 @@ class MemoryNetworkTest {
 
     @Test
     void refusesAnAddressInUse() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        Transport.Listening listening = one.transport.listen("here", RAFT, one);
-        assertThrows(OperatingFault.class, () -> two.transport.listen("here", RAFT, two));
+        Party first = new Party(1);
+        Party second = new Party(2);
+        Transport.Listening listening = first.transport.listen("here", RAFT, first);
+        assertThrows(OperatingFault.class, () -> second.transport.listen("here", RAFT, second));
         listening.close();
-        assertEquals("here", two.transport.listen("here", RAFT, two).address());
+        assertEquals("here", second.transport.listen("here", RAFT, second).address());
     }
 
     @Test
     void stopsDiallingWhenClosed() throws OperatingFault {
-        Party one = new Party(1);
-        Party two = new Party(2);
-        two.transport.listen("two", RAFT, two);
-        Transport.Dialling dialling = one.transport.dial("two", PeerPolicy.server(2), one);
+        Party first = new Party(1);
+        Party second = new Party(2);
+        second.transport.listen("two", RAFT, second);
+        Transport.Dialling dialling = first.transport.dial("two", PeerPolicy.server(2), first);
         network.deliverAll(LIMIT_COUNT);
         trace.clear();
         dialling.close();
@@ -368,8 +368,8 @@ class MemoryNetworkTest {
         }
 
         @Override
-        public void onRefused(String address, String sentence) {
-            trace.add(self.memberId() + " refused by " + address + ": " + sentence);
+        public void onRefused(String address, String message) {
+            trace.add(self.memberId() + " refused by " + address + ": " + message);
         }
     }
 }

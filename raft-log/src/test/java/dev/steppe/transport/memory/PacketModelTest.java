@@ -32,7 +32,7 @@ class PacketModelTest {
         final PeerIdentity two = identity(2, 1);
         final List<Integer> received = new ArrayList<>();
         final List<Long> receivedNs = new ArrayList<>();
-        PeerIdentity one = identity(1, 1);
+        PeerIdentity near = identity(1, 1);
         Transport sender;
         Link link;
 
@@ -44,7 +44,7 @@ class PacketModelTest {
         }
 
         private void join() throws OperatingFault {
-            sender = network.join(one);
+            sender = network.join(near);
             sender.dial("two", PeerPolicy.server(2), new LinkListener() {
                 @Override
                 public void onUp(Link up) {
@@ -60,14 +60,14 @@ class PacketModelTest {
                 public void onDown(Link up, LinkDown reason) {}
 
                 @Override
-                public void onRefused(String address, String sentence) {}
+                public void onRefused(String address, String message) {}
             });
             network.deliverAll(10);
         }
 
         void restartSender() throws OperatingFault {
             sender.close();
-            one = identity(1, one.incarnation() + 1);
+            near = identity(1, near.incarnation() + 1);
             join();
         }
 
@@ -104,7 +104,7 @@ class PacketModelTest {
         public void onDown(Link up, LinkDown reason) {}
 
         @Override
-        public void onRefused(String address, String sentence) {}
+        public void onRefused(String address, String message) {}
 
         private static PeerIdentity identity(long member, long incarnation) {
             return new PeerIdentity(7, "north", PeerRole.SERVER, member, incarnation);
@@ -154,7 +154,7 @@ class PacketModelTest {
     @Test
     void delaysPacketsInAClogUntilItEnds() throws OperatingFault {
         Pair pair = new Pair(5, Nature.healthy(1_000));
-        pair.packets.clog(pair.one, pair.two, 5_000_000_000L);
+        pair.packets.clog(pair.near, pair.two, 5_000_000_000L);
         pair.send(0, 3);
         pair.run(4_999_999_999L);
         assertEquals(List.of(), pair.received);

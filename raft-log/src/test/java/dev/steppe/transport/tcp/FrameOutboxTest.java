@@ -107,8 +107,8 @@ class FrameOutboxTest {
             }
 
             @Override
-            public void onBadFrame(String sentence) {
-                throw new AssertionError(sentence);
+            public void onBadFrame(String message) {
+                throw new AssertionError(message);
             }
         });
         channel.flush();

@@ -24,7 +24,7 @@ final class RecordingListener implements LinkListener {
 
         record Down(Link link, LinkDown reason) implements Event {}
 
-        record Refused(String address, String sentence) implements Event {}
+        record Refused(String address, String message) implements Event {}
     }
 
     /** Names of the threads that called the listener. */
@@ -63,8 +63,8 @@ final class RecordingListener implements LinkListener {
     }
 
     @Override
-    public void onRefused(String address, String sentence) {
-        add(new Event.Refused(address, sentence));
+    public void onRefused(String address, String message) {
+        add(new Event.Refused(address, message));
     }
 
     Link up() throws InterruptedException {
@@ -84,7 +84,7 @@ final class RecordingListener implements LinkListener {
     }
 
     String refused() throws InterruptedException {
-        return next(Event.Refused.class).sentence();
+        return next(Event.Refused.class).message();
     }
 
     /** The next link that comes up, ignoring refusals before it. */

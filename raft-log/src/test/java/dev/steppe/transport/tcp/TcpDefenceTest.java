@@ -91,7 +91,7 @@ class TcpDefenceTest {
 
     @ParameterizedTest
     @MethodSource("badFirstWords")
-    void closesAConnectionThatDoesNotGreetAndNoOther(byte[] words, String sentence) throws Exception {
+    void closesAConnectionThatDoesNotGreetAndNoOther(byte[] words, String message) throws Exception {
         String address = listen(TcpTransportTest.quick("raft"), SystemClocks.nano());
         Link living = connect(address);
         try (RawPeer raw = new RawPeer(address)) {
@@ -99,7 +99,7 @@ class TcpDefenceTest {
             raw.awaitEnd();
         }
         String told = there.refused();
-        assertTrue(told.startsWith(sentence), told);
+        assertTrue(told.startsWith(message), told);
         assertPasses(living);
     }
 
@@ -120,7 +120,7 @@ class TcpDefenceTest {
 
     @ParameterizedTest
     @MethodSource("badFrames")
-    void closesALinkWithABadFrameAndNoOther(byte[] words, String sentence) throws Exception {
+    void closesALinkWithABadFrameAndNoOther(byte[] words, String message) throws Exception {
         String address = listen(TcpTransportTest.quick("raft"), SystemClocks.nano());
         Link living = connect(address);
         try (RawPeer raw = new RawPeer(address)) {
@@ -133,7 +133,7 @@ class TcpDefenceTest {
         }
         var down = there.down();
         assertEquals(Cause.BAD_FRAME, down.cause());
-        assertTrue(down.sentence().startsWith(sentence), down.sentence());
+        assertTrue(down.sentence().startsWith(message), down.sentence());
         assertPasses(living);
     }
 
@@ -186,9 +186,9 @@ class TcpDefenceTest {
 
     @Test
     void closesASilentLinkAndKeepsAnIdleOne() throws Exception {
-        TcpConfig usual = TcpTransportTest.quick("raft");
-        TcpConfig.Times times = usual.times();
-        TcpConfig impatient = usual.withTimes(new TcpConfig.Times(
+        TcpConfig defaults = TcpTransportTest.quick("raft");
+        TcpConfig.Times times = defaults.times();
+        TcpConfig impatient = defaults.withTimes(new TcpConfig.Times(
                 times.handshakeMaxNs(),
                 times.firstFrameMaxNs(),
                 TimeUnit.MILLISECONDS.toNanos(250),
@@ -214,8 +214,8 @@ class TcpDefenceTest {
 
     @Test
     void pushesBackWhenThePeerDoesNotReadAndLosesNothing() throws Exception {
-        TcpConfig usual = TcpTransportTest.quick("raft");
-        TcpConfig narrow = usual.withBounds(new TcpConfig.Bounds(8 << 20, 1 << 20, 1_024, 256, 256));
+        TcpConfig defaults = TcpTransportTest.quick("raft");
+        TcpConfig narrow = defaults.withBounds(new TcpConfig.Bounds(8 << 20, 1 << 20, 1_024, 256, 256));
         String address = listen(narrow, SystemClocks.nano());
         Link living = connect(address);
         try (RawPeer raw = new RawPeer(address)) {
@@ -249,8 +249,8 @@ class TcpDefenceTest {
 
     @Test
     void closesConnectionsBeyondTheBoundUnread() throws Exception {
-        TcpConfig usual = TcpTransportTest.quick("raft");
-        TcpConfig few = usual.withBounds(new TcpConfig.Bounds(8 << 20, 16 << 20, 1_024, 1, 1));
+        TcpConfig defaults = TcpTransportTest.quick("raft");
+        TcpConfig few = defaults.withBounds(new TcpConfig.Bounds(8 << 20, 16 << 20, 1_024, 1, 1));
         TcpTransport acceptor = new TcpTransport(loops(SystemClocks.nano()), ACCEPTOR, few);
         toClose.add(acceptor);
         String address = acceptor.listen(ANY_PORT, RAFT, there).address();

@@ -228,10 +228,10 @@ class TcpFloodTest {
             }
             tasks.get(0).run();
             far.runPendingTasks();
-            ByteBuf answer = far.readOutbound();
-            assertEquals(isOver, answer == null);
-            if (answer != null) {
-                answer.release();
+            ByteBuf response = far.readOutbound();
+            assertEquals(isOver, response == null);
+            if (response != null) {
+                response.release();
             }
         }
     }
@@ -254,8 +254,8 @@ class TcpFloodTest {
         try (Socket loris = new Socket()) {
             loris.connect(remote(address));
             byte[] start = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 0xFC, 3, 3};
-            for (byte one : start) {
-                loris.getOutputStream().write(one); // The beginning of a valid HELLO.
+            for (byte b : start) {
+                loris.getOutputStream().write(b); // The beginning of a valid HELLO.
             }
             while (audit.isEmpty()) {
                 clock.advanceNs(TimeUnit.MILLISECONDS.toNanos(1));
@@ -294,7 +294,7 @@ class TcpFloodTest {
                     public void onDown(Link link, LinkDown reason) {}
 
                     @Override
-                    public void onRefused(String remote, String sentence) {}
+                    public void onRefused(String remote, String message) {}
                 })
                 .address();
         transport(2, SystemClocks.nano()).dial(address, PeerPolicy.server(1), here);

@@ -365,8 +365,9 @@ class TcpTransportTest {
 
     @Test
     void reportsThatAnAddressIsInUse() throws Exception {
-        TcpTransport one = transport(server(1));
-        String address = one.listen(ANY_PORT, RAFT, new RecordingListener()).address();
+        TcpTransport transport = transport(server(1));
+        String address =
+                transport.listen(ANY_PORT, RAFT, new RecordingListener()).address();
         OperatingFault fault = assertThrows(
                 OperatingFault.class, () -> transport(server(2)).listen(address, RAFT, new RecordingListener()));
         assertTrue(fault.getMessage().startsWith("cannot listen at " + address), fault.getMessage());
@@ -460,14 +461,14 @@ class TcpTransportTest {
         assertSame(pair.here.upAtLast().peer().role(), PeerRole.SERVER);
     }
 
-    private void expectRefusal(PeerIdentity dialler, String sentence) throws Exception {
+    private void expectRefusal(PeerIdentity dialler, String message) throws Exception {
         TcpTransport acceptor = transport(server(1));
         RecordingListener there = new RecordingListener();
         RecordingListener here = new RecordingListener();
         String address = acceptor.listen(ANY_PORT, RAFT, there).address();
         transport(dialler).dial(address, PeerPolicy.server(1), here);
-        assertEquals(sentence, there.refused());
-        assertEquals("refused by the peer: " + sentence, here.refused());
+        assertEquals(message, there.refused());
+        assertEquals("refused by the peer: " + message, here.refused());
         assertEquals(0, acceptor.counters().upCount());
         assertTrue(acceptor.counters().refusedCount() > 0);
     }
@@ -499,9 +500,9 @@ class TcpTransportTest {
 
     /** The defaults with a short back-off, to keep tests with repeated dialling short. */
     static TcpConfig quick(String lane) {
-        TcpConfig usual = TcpConfig.defaults(lane);
-        TcpConfig.Times times = usual.times();
-        return usual.withPlaintextLoopback()
+        TcpConfig defaults = TcpConfig.defaults(lane);
+        TcpConfig.Times times = defaults.times();
+        return defaults.withPlaintextLoopback()
                 .withTimes(new TcpConfig.Times(
                         times.handshakeMaxNs(),
                         times.firstFrameMaxNs(),

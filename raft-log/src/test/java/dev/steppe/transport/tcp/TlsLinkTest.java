@@ -239,14 +239,14 @@ class TlsLinkTest {
     @Test
     void refusesToListenOrDialUnderAnotherName() throws Exception {
         TcpTransport liar = transport(2, open(1, ROOT));
-        String sentence = "every peer would refuse the own certificate, as this side would a peer's: the peer's"
+        String message = "every peer would refuse the own certificate, as this side would a peer's: the peer's"
                 + " certificate names sched://prod/eu/server/1, and it claims to be SERVER 2 of region eu.";
         assertEquals(
-                sentence,
+                message,
                 assertThrows(OperatingFault.class, () -> liar.listen(ANY_PORT, RAFT, there))
                         .getMessage());
         assertEquals(
-                sentence,
+                message,
                 assertThrows(OperatingFault.class, () -> liar.dial("127.0.0.1:1", RAFT, here))
                         .getMessage());
     }
@@ -263,19 +263,19 @@ class TlsLinkTest {
         assertEquals(server(1), here.up().peer());
     }
 
-    /** Whatever the order of the name server's answer. */
+    /** Whatever the order of the name server's response. */
     @Test
     void triesEveryAddressOfAName() throws Exception {
         String address = listen(open(1, ROOT)); // At 127.0.0.1; nothing listens at the others.
         InetAddress nobody = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
         InetAddress nobodyEither = InetAddress.getByAddress(new byte[] {127, 0, 0, 3});
         InetAddress server = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-        List<InetAddress[]> answers = List.of(
+        List<InetAddress[]> responses = List.of(
                 new InetAddress[] {nobody, server, nobodyEither},
                 new InetAddress[] {nobodyEither, nobody, server},
                 new InetAddress[] {nobody, nobodyEither, server});
-        AtomicInteger askedCount = new AtomicInteger();
-        TcpLoops.Resolver resolver = host -> answers.get(askedCount.getAndIncrement() % answers.size());
+        AtomicInteger requestedCount = new AtomicInteger();
+        TcpLoops.Resolver resolver = host -> responses.get(requestedCount.getAndIncrement() % responses.size());
         TcpLoops.Outside outside = new TcpLoops.Outside(resolver, NioSocketChannel::new);
         try (TcpLoops others = new TcpLoops("many", SystemClocks.nano(), new SeededEntropy(9), halts, outside);
                 TcpTransport dialler = new TcpTransport(
@@ -284,7 +284,7 @@ class TlsLinkTest {
             assertTrue(here.refused().startsWith("cannot connect to steppe.test"), "the first address");
             assertTrue(here.refused().startsWith("cannot connect to steppe.test"), "the second address");
             assertEquals(server(1), here.up().peer());
-            assertEquals(3, askedCount.get(), "asked anew for each attempt");
+            assertEquals(3, requestedCount.get(), "asked anew for each attempt");
             there.up().close();
             here.down();
             assertEquals(server(1), here.upAtLast().peer(), "found again");

@@ -175,7 +175,8 @@ class TlsMatrixTest {
     }
 
     static Stream<Arguments> everyCaseOnEveryLane() {
-        return Stream.of(Case.values()).flatMap(one -> Stream.of(Lane.values()).map(lane -> Arguments.of(one, lane)));
+        return Stream.of(Case.values())
+                .flatMap(example -> Stream.of(Lane.values()).map(lane -> Arguments.of(example, lane)));
     }
 
     @ParameterizedTest

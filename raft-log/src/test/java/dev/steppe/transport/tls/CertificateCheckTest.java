@@ -41,7 +41,7 @@ class CertificateCheckTest {
         CertificateVerdict verdict = CHECK.judge(chain(holder), NOW_MS);
         PeerName name = new PeerName("prod", "eu", PeerRole.SERVER, 1);
         long notAfterMs = Stream.of(holder, BETWEEN, ROOT)
-                .mapToLong(one -> one.certificate().getNotAfter().getTime())
+                .mapToLong(minted -> minted.certificate().getNotAfter().getTime())
                 .min()
                 .orElseThrow();
         assertEquals(new CertificateVerdict.Proved(name, notAfterMs, verdict.fingerprint()), verdict);
@@ -50,27 +50,31 @@ class CertificateCheckTest {
     }
 
     static Stream<Arguments> badOnes() {
-        Request usual = CertificateMint.request().uris(SERVER);
+        Request defaultRequest = CertificateMint.request().uris(SERVER);
         Minted stranger = CertificateMint.authority("root"); // The same name, another key.
         return Stream.of(
-                Arguments.of("self-signed", CertificateMint.selfSigned(usual), "is not signed by an authority of"),
-                Arguments.of("other CA", CertificateMint.issue(stranger, usual), "is not signed by an authority of"),
+                Arguments.of(
+                        "self-signed", CertificateMint.selfSigned(defaultRequest), "is not signed by an authority of"),
+                Arguments.of(
+                        "other CA",
+                        CertificateMint.issue(stranger, defaultRequest),
+                        "is not signed by an authority of"),
                 Arguments.of(
                         "a chain through a holder",
-                        CertificateMint.issue(CertificateMint.issue(ROOT, usual), usual),
+                        CertificateMint.issue(CertificateMint.issue(ROOT, defaultRequest), defaultRequest),
                         "does not lead to an authority of"),
                 Arguments.of(
                         "expired",
-                        issue(usual().valid(NOW.minus(2, ChronoUnit.HOURS), NOW.minus(1, ChronoUnit.MINUTES))),
+                        issue(valid().valid(NOW.minus(2, ChronoUnit.HOURS), NOW.minus(1, ChronoUnit.MINUTES))),
                         "has expired"),
                 Arguments.of(
                         "not yet valid",
-                        issue(usual().valid(NOW.plus(1, ChronoUnit.MINUTES), NOW.plus(1, ChronoUnit.HOURS))),
+                        issue(valid().valid(NOW.plus(1, ChronoUnit.MINUTES), NOW.plus(1, ChronoUnit.HOURS))),
                         "is not valid yet"),
-                Arguments.of("no use", issue(usual().uses()), "is not for both ends of a link"),
-                Arguments.of("server only", issue(usual().uses("1.3.6.1.5.5.7.3.1")), "is not for both ends of a link"),
-                Arguments.of("client only", issue(usual().uses("1.3.6.1.5.5.7.3.2")), "is not for both ends of a link"),
-                Arguments.of("any use", issue(usual().uses("2.5.29.37.0")), "is not for both ends of a link"),
+                Arguments.of("no use", issue(valid().uses()), "is not for both ends of a link"),
+                Arguments.of("server only", issue(valid().uses("1.3.6.1.5.5.7.3.1")), "is not for both ends of a link"),
+                Arguments.of("client only", issue(valid().uses("1.3.6.1.5.5.7.3.2")), "is not for both ends of a link"),
+                Arguments.of("any use", issue(valid().uses("2.5.29.37.0")), "is not for both ends of a link"),
                 Arguments.of("no name", issue(CertificateMint.request()), "does not name its holder by exactly one"),
                 Arguments.of("the authority", ROOT, "is an authority's own"),
                 Arguments.of(
@@ -79,7 +83,7 @@ class CertificateCheckTest {
                         "is an authority's own"));
     }
 
-    private static Request usual() {
+    private static Request valid() {
         return CertificateMint.request().uris(SERVER);
     }
 
@@ -89,9 +93,9 @@ class CertificateCheckTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("badOnes")
-    void refusesAnInvalidChain(String what, Minted holder, String sentence) {
+    void refusesAnInvalidChain(String what, Minted holder, String message) {
         String said = refusal(CHECK, holder);
-        assertTrue(said.startsWith("the peer's certificate " + sentence), said);
+        assertTrue(said.startsWith("the peer's certificate " + message), said);
     }
 
     static Stream<Arguments> badNames() {
@@ -122,9 +126,9 @@ class CertificateCheckTest {
 
     @Test
     void refusesOnlyRevokedCertificates() throws Exception {
-        Minted revoked = issue(usual());
-        Minted other = issue(usual());
-        Minted below = CertificateMint.issue(BETWEEN, usual());
+        Minted revoked = issue(valid());
+        Minted other = issue(valid());
+        Minted below = CertificateMint.issue(BETWEEN, valid());
         CertificateCheck check = new CertificateCheck(
                 List.of(ROOT.certificate()), List.of(list(ROOT, revoked.certificate(), BETWEEN.certificate())));
         assertEquals("the peer's certificate has been revoked.", refusal(check, revoked));
@@ -134,7 +138,7 @@ class CertificateCheckTest {
 
     @Test
     void refusesAnAuthorityThatIsNotValidNow() {
-        Minted holder = issue(usual().valid(NOW, NOW.plus(9, ChronoUnit.HOURS)));
+        Minted holder = issue(valid().valid(NOW, NOW.plus(9, ChronoUnit.HOURS)));
         String said = refusal(CHECK, holder, NOW.plus(2, ChronoUnit.HOURS).toEpochMilli());
         assertEquals("the peer's certificate is signed by an authority that is not valid now.", said);
     }

@@ -40,7 +40,7 @@ public final class CertificateMint {
         /** The certificate and those above it, in PEM. */
         public String chainPem() {
             StringBuilder out = new StringBuilder(pem("CERTIFICATE", der(certificate)));
-            above.forEach(one -> out.append(pem("CERTIFICATE", der(one))));
+            above.forEach(certificate -> out.append(pem("CERTIFICATE", der(certificate))));
             return out.toString();
         }
 
@@ -136,8 +136,8 @@ public final class CertificateMint {
     /** A certificate revocation list, in PEM. */
     public static String revocationsPem(Minted authority, X509Certificate... revoked) {
         List<byte[]> entries = new ArrayList<>();
-        for (X509Certificate one : revoked) {
-            entries.add(sequence(integer(one.getSerialNumber().toByteArray()), time(Instant.now())));
+        for (X509Certificate certificate : revoked) {
+            entries.add(sequence(integer(certificate.getSerialNumber().toByteArray()), time(Instant.now())));
         }
         byte[] body = sequence(
                 integer(new byte[] {1}),

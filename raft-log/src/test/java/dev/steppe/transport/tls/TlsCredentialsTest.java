@@ -151,8 +151,8 @@ class TlsCredentialsTest {
         TlsConfig config = damaged(damage);
         OperatingFault fault = assertThrows(OperatingFault.class, () -> open(config));
         String key = holder.keyPem().lines().skip(1).findFirst().orElseThrow();
-        for (Throwable one = fault; one != null; one = one.getCause()) {
-            String said = String.valueOf(one);
+        for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+            String said = String.valueOf(cause);
             for (int i = 0; i + 8 <= key.length(); i++) {
                 assertFalse(said.contains(key.substring(i, i + 8)), said);
             }

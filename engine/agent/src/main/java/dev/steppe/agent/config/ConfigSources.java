@@ -124,7 +124,7 @@ final class ConfigSources {
         List<String> all = new ArrayList<>();
         files.forEach(file -> file.problems().stream().map(HclProblem::text).forEach(all::add));
         for (DirectSetting override : overrides.values()) {
-            override.document().problems().forEach(one -> all.add(override.source() + ": " + one.sentence()));
+            override.document().problems().forEach(one -> all.add(override.source() + ": " + one.message()));
         }
         for (Entry<String, String> option : options.entrySet()) {
             if (!settings.containsKey(option.getKey())) {

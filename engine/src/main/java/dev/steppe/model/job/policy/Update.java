@@ -67,7 +67,7 @@ public record Update(
         return maxParallel == 0;
     }
 
-    /** A builder that starts with the members of this record. */
+    /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);
     }

@@ -75,7 +75,7 @@ public interface StateMachine<R> {
      * has another {@link #hashVersion()}, it compares {@link #formerStateHash}. Then it calls {@link #applied} with the
      * index and log time of the snapshot.
      *
-     * @throws OperatingFault with a sentence, if this version cannot read the image; the state is then invalid and the
+     * @throws OperatingFault with a message, if this version cannot read the image; the state is then invalid and the
      *     server stops
      */
     default void restore(SnapshotSource source) throws OperatingFault {

@@ -22,7 +22,7 @@ final class ChannelFile implements SequentialFile {
     private final Fence fence;
     private @Nullable UninterruptibleChannel channel;
     /** Whether an unpublished file is kept for the next process. */
-    private boolean isLasting;
+    private boolean isPersistent;
 
     private boolean isPublished;
     private long lengthBytes;
@@ -48,7 +48,7 @@ final class ChannelFile implements SequentialFile {
     static ChannelFile resume(String name, Path target, Fence fence) throws OperatingFault {
         Path unfinished = target.resolveSibling(target.getFileName() + FileDirectory.ARRIVING);
         ChannelFile file = new ChannelFile(name, target, unfinished, fence);
-        file.isLasting = true;
+        file.isPersistent = true;
         try {
             if (Files.exists(unfinished, LinkOption.NOFOLLOW_LINKS)) {
                 file.channel = file.begin(StandardOpenOption.CREATE);
@@ -122,7 +122,7 @@ final class ChannelFile implements SequentialFile {
             if (channel != null) {
                 channel.force(false);
             }
-            if (isLasting && forcedBytes == 0) {
+            if (isPersistent && forcedBytes == 0) {
                 FileDirectory.syncParent(unfinished);
             }
             forcedBytes = lengthBytes;
@@ -174,7 +174,7 @@ final class ChannelFile implements SequentialFile {
         }
         channel.close();
         channel = null;
-        if (!isPublished && !isLasting) {
+        if (!isPublished && !isPersistent) {
             removeUnfinished();
         }
     }

@@ -14,16 +14,16 @@ final class MemorySequence implements SequentialFile {
     private final MemoryFile file;
     private final int epoch;
     private final String name;
-    private final boolean isLasting;
+    private final boolean isPersistent;
     private boolean isPublished;
     private boolean isClosed;
     private int forcedBytes;
 
-    private MemorySequence(MemoryDisk disk, MemoryFile file, String name, boolean isLasting, boolean isPublished) {
+    private MemorySequence(MemoryDisk disk, MemoryFile file, String name, boolean isPersistent, boolean isPublished) {
         this.disk = disk;
         this.file = file;
         this.name = name;
-        this.isLasting = isLasting;
+        this.isPersistent = isPersistent;
         this.isPublished = isPublished;
         epoch = disk.epoch();
     }
@@ -85,7 +85,7 @@ final class MemorySequence implements SequentialFile {
             throw Invariant.broken(
                     "not ready for its name: " + name() + ": length, forced", file.lengthBytes(), forcedBytes);
         }
-        if (isLasting) {
+        if (isPersistent) {
             disk.publish(file.name(), name);
         } else {
             disk.publish(file);
@@ -109,7 +109,7 @@ final class MemorySequence implements SequentialFile {
 
     @Override
     public void close() {
-        if (!isClosed && !isPublished && !isLasting) {
+        if (!isClosed && !isPublished && !isPersistent) {
             disk.abandon(file);
         }
         isClosed = true;

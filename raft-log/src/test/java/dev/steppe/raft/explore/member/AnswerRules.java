@@ -121,12 +121,12 @@ final class AnswerRules {
         ProposalVerdict free = isOpen ? ProposalVerdict.TRANSFERRING : ProposalVerdict.ACCEPTED;
         if (Event.of(event) == Event.PROPOSE) {
             ProposalVerdict right = led ? free : ProposalVerdict.NOT_LEADER;
-            check(after.answers.proposal == right, "FU9 a proposal is not taken as it should be in term", was.term());
+            check(after.responses.proposal == right, "FU9 a proposal is not taken as it should be in term", was.term());
         }
-        boolean changes = after.answers.change == MembershipVerdict.ACCEPTED;
+        boolean changes = after.responses.change == MembershipVerdict.ACCEPTED;
         boolean mayChange = led && hasCommittedOfTerm(was) && openChangeCount() == 1;
         check(!changes || mayChange, "FU1 a change that may not begin yet, in term", was.term());
-        boolean reads = after.answers.readIndex >= 0;
+        boolean reads = after.responses.readIndex >= 0;
         check(!reads || hasCommittedOfTerm(is), "C1 a read before an entry of the term is committed", is.term());
     }
 
@@ -142,8 +142,8 @@ final class AnswerRules {
     /** Every accepted transfer ends exactly once, at the latest with the leadership. */
     private void checkTransfer() {
         int open = CoreFields.transferTarget(was) != 0 ? 1 : 0;
-        open += after.answers.transfer == TransferVerdict.ACCEPTED ? 1 : 0;
-        open -= after.answers.transferEnd != TransferEnd.NONE ? 1 : 0;
+        open += after.responses.transfer == TransferVerdict.ACCEPTED ? 1 : 0;
+        open -= after.responses.transferEnd != TransferEnd.NONE ? 1 : 0;
         boolean isOpen = CoreFields.transferTarget(is) != 0;
         check(open == (isOpen ? 1 : 0), "FU9 an attempt to hand over has not one end: still open", open);
         check(!isOpen || is.role() == Role.LEADER, "FU9 a transfer continues after its leadership of term", was.term());

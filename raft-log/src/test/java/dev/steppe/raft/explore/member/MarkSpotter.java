@@ -54,7 +54,7 @@ final class MarkSpotter {
                 && after.logs.groupCount(after.log, after.logs.lastIndex(before.log())) > 0;
         spotter.mark(isChanged && Event.of(event) != Event.CHANGE, Mark.PINNED);
         spotter.onLeader();
-        spotter.onAnswers();
+        spotter.onResponses();
         return spotter.marks;
     }
 
@@ -84,9 +84,9 @@ final class MarkSpotter {
     }
 
     private void onRead() {
-        mark(after.answers.readIndex >= 0, Mark.LEASE_READ);
+        mark(after.responses.readIndex >= 0, Mark.LEASE_READ);
         boolean hasRounds = was.role() == Role.LEADER && was.settings().maxClockDriftPpm() >= 0;
-        mark(hasRounds && after.answers.readIndex == StepResult.NO_READ, Mark.LEASE_OVER);
+        mark(hasRounds && after.responses.readIndex == StepResult.NO_READ, Mark.LEASE_OVER);
     }
 
     private void onVoteRequest(VoteRequest request) {
@@ -105,17 +105,17 @@ final class MarkSpotter {
                 && before.hardState().sequence() == 0;
         mark(isSecond && hasVotedBefore && before.waiting().isEmpty(), Mark.VOTE_KEPT_OVER_RESTART);
         boolean asksAsVoter = was.membership().isVoter(request.fromMember(), request.directoryId());
-        mark(!asksAsVoter && after.answers.sent.isEmpty(), Mark.NON_MEMBER_IGNORED);
+        mark(!asksAsVoter && after.responses.sent.isEmpty(), Mark.NON_MEMBER_IGNORED);
         mark(!asksAsVoter && !isRefused, Mark.NON_MEMBER_AHEAD_ELECTED);
     }
 
     /** Whether it has replied with other than a refusal. */
     private boolean saysYes() {
         boolean hasAnswered = false;
-        for (int number : after.answers.sent) {
-            RaftMessage answer = after.packets.get(number).message();
-            hasAnswered |= answer instanceof VoteReply reply && reply.granted();
-            hasAnswered |= answer instanceof AppendReply reply && reply.accepted();
+        for (int number : after.responses.sent) {
+            RaftMessage response = after.packets.get(number).message();
+            hasAnswered |= response instanceof VoteReply reply && reply.granted();
+            hasAnswered |= response instanceof AppendReply reply && reply.accepted();
         }
         return hasAnswered;
     }
@@ -205,17 +205,17 @@ final class MarkSpotter {
         return reached[reached.length - (reached.length / 2 + 1)];
     }
 
-    private void onAnswers() {
-        MemberDraft.Answers answers = after.answers;
-        mark(answers.readIndex >= 0, Mark.READ_ANSWERED);
-        mark(answers.readIndex == -1, Mark.READ_REFUSED);
-        mark(answers.change == MembershipVerdict.ACCEPTED, Mark.CHANGE_ACCEPTED);
-        mark(answers.change == MembershipVerdict.NOT_SETTLED, Mark.CHANGE_NOT_SETTLED);
-        mark(answers.change == MembershipVerdict.IN_PROGRESS, Mark.CHANGE_IN_PROGRESS);
-        mark(answers.change == MembershipVerdict.NOT_CAUGHT_UP, Mark.NOT_CAUGHT_UP);
-        mark(answers.transferEnd == TransferEnd.HANDED_OVER, Mark.HANDED_OVER);
-        mark(answers.transferEnd == TransferEnd.FAILED, Mark.TRANSFER_FAILED);
-        mark(answers.proposal == ProposalVerdict.TRANSFERRING, Mark.NO_PROPOSAL_MEANWHILE);
+    private void onResponses() {
+        MemberDraft.Responses responses = after.responses;
+        mark(responses.readIndex >= 0, Mark.READ_ANSWERED);
+        mark(responses.readIndex == -1, Mark.READ_REFUSED);
+        mark(responses.change == MembershipVerdict.ACCEPTED, Mark.CHANGE_ACCEPTED);
+        mark(responses.change == MembershipVerdict.NOT_SETTLED, Mark.CHANGE_NOT_SETTLED);
+        mark(responses.change == MembershipVerdict.IN_PROGRESS, Mark.CHANGE_IN_PROGRESS);
+        mark(responses.change == MembershipVerdict.NOT_CAUGHT_UP, Mark.NOT_CAUGHT_UP);
+        mark(responses.transferEnd == TransferEnd.HANDED_OVER, Mark.HANDED_OVER);
+        mark(responses.transferEnd == TransferEnd.FAILED, Mark.TRANSFER_FAILED);
+        mark(responses.proposal == ProposalVerdict.TRANSFERRING, Mark.NO_PROPOSAL_MEANWHILE);
     }
 
     private void onCrash() {

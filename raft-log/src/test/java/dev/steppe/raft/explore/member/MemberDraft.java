@@ -37,7 +37,7 @@ final class MemberDraft {
     final SnapshotDisk disk = new SnapshotDisk(this);
     final List<Member.Hard> waiting = new ArrayList<>();
     final List<Member.Held> held = new ArrayList<>();
-    final Answers answers = new Answers();
+    final Responses responses = new Responses();
     final RaftOutput output = new RaftOutput();
     Member before;
     int life;
@@ -54,7 +54,7 @@ final class MemberDraft {
     private final LocalRules rules;
 
     /** Results of an event for the history. */
-    static final class Answers {
+    static final class Responses {
         final IntArrayList sent = new IntArrayList();
         long leaderTerm;
         boolean isAccepted;
@@ -104,11 +104,11 @@ final class MemberDraft {
         held.clear();
         held.addAll(member.held());
         steppedNs = CoreFields.NOW_NS;
-        answers.clear();
+        responses.clear();
     }
 
     void mark(Mark mark) {
-        answers.marks |= mark.bit();
+        responses.marks |= mark.bit();
     }
 
     void step(RaftInput input) {
@@ -124,30 +124,30 @@ final class MemberDraft {
         steppedNs = nowNs;
         rules.afterStep(roleBefore, termBefore, commitBefore);
         boolean isNewLeader = core.role() == Role.LEADER && (roleBefore != Role.LEADER || termBefore != core.term());
-        answers.leaderTerm = isNewLeader ? core.term() : answers.leaderTerm;
+        responses.leaderTerm = isNewLeader ? core.term() : responses.leaderTerm;
         note();
         perform(packet, proposedValue);
         rules.afterRequests();
     }
 
     private void note() {
-        answers.isAccepted |= output.proposalVerdict() == ProposalVerdict.ACCEPTED;
+        responses.isAccepted |= output.proposalVerdict() == ProposalVerdict.ACCEPTED;
         if (output.readCount() > 0) {
-            answers.readId = (int) output.readId(0);
-            answers.readIndex = output.readIndex(0);
+            responses.readId = (int) output.readId(0);
+            responses.readIndex = output.readIndex(0);
         }
         if (output.proposalVerdict() != ProposalVerdict.NONE) {
-            answers.proposal = output.proposalVerdict();
+            responses.proposal = output.proposalVerdict();
         }
         if (output.membershipVerdict() != MembershipVerdict.NONE) {
-            answers.change = output.membershipVerdict();
+            responses.change = output.membershipVerdict();
         }
         if (output.transferVerdict() != TransferVerdict.NONE) {
-            answers.transfer = output.transferVerdict();
+            responses.transfer = output.transferVerdict();
         }
         if (output.transferEnd() != TransferEnd.NONE) {
-            RuleBroken.check(answers.transferEnd == TransferEnd.NONE, "FU9 a transfer ends twice", core.term());
-            answers.transferEnd = output.transferEnd();
+            RuleBroken.check(responses.transferEnd == TransferEnd.NONE, "FU9 a transfer ends twice", core.term());
+            responses.transferEnd = output.transferEnd();
         }
     }
 
@@ -177,10 +177,10 @@ final class MemberDraft {
 
     /** Holds a message once only: the network may deliver it twice anyway. */
     private void hold(Member.Held late) {
-        for (Member.Held one : held) {
+        for (Member.Held entry : held) {
             boolean leavesFirst =
-                    one.afterHardState() <= late.afterHardState() && one.afterForced() <= late.afterForced();
-            if (one.packet() == late.packet() && leavesFirst) {
+                    entry.afterHardState() <= late.afterHardState() && entry.afterForced() <= late.afterForced();
+            if (entry.packet() == late.packet() && leavesFirst) {
                 return;
             }
         }
@@ -219,15 +219,15 @@ final class MemberDraft {
     private void release() {
         int keptCount = 0;
         for (int i = 0; i < held.size(); i++) {
-            Member.Held one = held.get(i);
-            Packet packet = packets.get(one.packet());
+            Member.Held entry = held.get(i);
+            Packet packet = packets.get(entry.packet());
             boolean isVoid = packet.message() instanceof AppendRequest request && !isOfThisLeadership(request);
-            boolean mayGo = hardState.sequence() >= one.afterHardState() && core.forcedIndex() >= one.afterForced();
+            boolean mayGo = hardState.sequence() >= entry.afterHardState() && core.forcedIndex() >= entry.afterForced();
             if (!isVoid && !mayGo) {
-                held.set(keptCount++, one);
+                held.set(keptCount++, entry);
             } else if (!isVoid) {
                 rules.onLeave(packet);
-                answers.sent.addInt(one.packet());
+                responses.sent.addInt(entry.packet());
             }
         }
         while (held.size() > keptCount) {
@@ -308,6 +308,6 @@ final class MemberDraft {
                 term, vote, hardState.quarantine(), logs.shape(log, base).copy(), memberships, position);
         core = new RaftCore(settings, recovered, 1, CoreFields.NOW_NS);
         steppedNs = CoreFields.NOW_NS;
-        answers.clear();
+        responses.clear();
     }
 }

@@ -138,7 +138,7 @@ public final class MemberMachine {
             }
             new AnswerRules(before, event, draft).apply();
             LocalRules.checkMatches(before.core(), draft.core, settings.memberCount());
-            draft.answers.marks |= MarkSpotter.spot(before, event, draft, settings.memberCount());
+            draft.responses.marks |= MarkSpotter.spot(before, event, draft, settings.memberCount());
             boolean mayBeNew = draft.life != before.incarnation()
                     || draft.core.commitIndex() > before.core().commitIndex();
             int committed = mayBeNew ? logs.prefix(draft.log, draft.core.commitIndex()) : -1;
@@ -281,10 +281,10 @@ public final class MemberMachine {
         vector.plain(hasNotice ? draft.notice.truncationCount() - core.truncationCount() : 0);
         write(draft.disk.files);
         fields.writeGroups(vector);
-        for (Member.Held one : draft.held) {
-            long afterForced = one.afterForced() <= core.forcedIndex() ? 0 : one.afterForced();
-            vector.group().plain(2).part(packets.get(one.packet()).fingerprint());
-            vector.plain(Math.max(0, one.afterHardState() - draft.hardState.sequence()))
+        for (Member.Held held : draft.held) {
+            long afterForced = held.afterForced() <= core.forcedIndex() ? 0 : held.afterForced();
+            vector.group().plain(2).part(packets.get(held.packet()).fingerprint());
+            vector.plain(Math.max(0, held.afterHardState() - draft.hardState.sequence()))
                     .plain(afterForced);
         }
         Fingerprint fingerprint = vector.fingerprint();

@@ -14,27 +14,27 @@ public final class StepResult {
     private final long marks;
     private final String broken;
 
-    private StepResult(int next, MemberDraft.Answers answers, int committed, String broken) {
+    private StepResult(int next, MemberDraft.Responses responses, int committed, String broken) {
         this.next = next;
-        sent = answers.sent.toIntArray();
-        leaderTerm = answers.leaderTerm;
+        sent = responses.sent.toIntArray();
+        leaderTerm = responses.leaderTerm;
         this.committed = committed;
-        isAccepted = answers.isAccepted;
-        readId = answers.readId;
-        readIndex = answers.readIndex;
-        marks = answers.marks;
+        isAccepted = responses.isAccepted;
+        readId = responses.readId;
+        readIndex = responses.readIndex;
+        marks = responses.marks;
         this.broken = broken;
     }
 
     /** The number of the next member; {@code committed} is -1 if the commit index has not changed. */
     static StepResult of(int next, MemberDraft draft, int committed) {
-        return new StepResult(next, draft.answers, committed, null);
+        return new StepResult(next, draft.responses, committed, null);
     }
 
     /** A rule was violated; the member is unchanged. */
     static StepResult broken(int member, MemberDraft draft, String what) {
-        draft.answers.clear();
-        return new StepResult(member, draft.answers, -1, what);
+        draft.responses.clear();
+        return new StepResult(member, draft.responses, -1, what);
     }
 
     /** Number of the next member. */
@@ -77,7 +77,7 @@ public final class StepResult {
         return readId;
     }
 
-    /** The answer to that read: an index, or -1 if it was refused. */
+    /** The response to that read: an index, or -1 if it was refused. */
     public long readIndex() {
         return readIndex;
     }

@@ -87,9 +87,9 @@ public final class LogTree {
     }
 
     /** Last index up to which both are equal. */
-    public int agreesUpTo(int one, int other) {
-        int index = Math.min(lengths.get(one), lengths.get(other));
-        while (prefix(one, index) != prefix(other, index)) {
+    public int agreesUpTo(int left, int right) {
+        int index = Math.min(lengths.get(left), lengths.get(right));
+        while (prefix(left, index) != prefix(right, index)) {
             index--;
         }
         return index;

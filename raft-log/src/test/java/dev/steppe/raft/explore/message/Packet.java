@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param run entries as they follow each other: kind, value, kind, value
  * @param snapshot the log that is handed over as a snapshot, -1 if none is
- * @param isVote whether it gives the one vote of a term, and is not the answer to a question before it
+ * @param isVote whether it gives the one vote of a term, and is not the response to a question before it
  * @param text for a script; two different messages to one member have different texts
  */
 public record Packet(

@@ -76,9 +76,9 @@ final class DiskFullTest {
         out.putInt(0x9504_12de).putInt(0).putInt(all.size()).putInt(headBytes).putInt(headBytes + tableBytes);
         int textOffset = headBytes + 2 * tableBytes;
         int row = headBytes;
-        for (Map.Entry<String, String> one : all.entrySet()) {
-            byte[] message = one.getKey().getBytes(StandardCharsets.US_ASCII);
-            byte[] translation = one.getValue().getBytes(encoding);
+        for (Map.Entry<String, String> entry : all.entrySet()) {
+            byte[] message = entry.getKey().getBytes(StandardCharsets.US_ASCII);
+            byte[] translation = entry.getValue().getBytes(encoding);
             out.putInt(row, message.length).putInt(row + 4, textOffset).put(textOffset, message);
             textOffset += message.length + 1;
             out.putInt(row + tableBytes, translation.length).putInt(row + tableBytes + 4, textOffset);

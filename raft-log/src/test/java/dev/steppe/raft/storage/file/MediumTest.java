@@ -11,7 +11,7 @@ final class MediumTest {
         assertEquals(Medium.DISK, Medium.of(() -> "ext4"));
         assertEquals(Medium.MEMORY, Medium.of(() -> "tmpfs"));
         assertEquals(Medium.MEMORY, Medium.of(() -> "ramfs"));
-        // The answer of Java in a chroot, where the mount points are those of another root.
+        // The response of Java in a chroot, where the mount points are those of another root.
         assertEquals(Medium.UNKNOWN, Medium.of(() -> {
             throw new IOException("Mount point not found");
         }));

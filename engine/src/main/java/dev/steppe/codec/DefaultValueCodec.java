@@ -1,11 +1,11 @@
 package dev.steppe.codec;
 
-/** Writes {@code usual} as one byte, and any other value with {@code others}. */
-record UsualValueCodec<T>(ValueCodec<T> others, T usual) implements ValueCodec<T> {
+/** Writes {@code defaultValue} as one byte, and any other value with {@code others}. */
+record DefaultValueCodec<T>(ValueCodec<T> others, T defaultValue) implements ValueCodec<T> {
     @Override
-    @SuppressWarnings("ReferenceEquality") // Mostly it is the same object, whose members need not be compared.
+    @SuppressWarnings("ReferenceEquality") // Mostly it is the same object, whose fields need not be compared.
     public void put(T value, ValueWriter out) {
-        boolean isOther = value != usual && !value.equals(usual);
+        boolean isOther = value != defaultValue && !value.equals(defaultValue);
         out.flag(isOther);
         if (isOther) {
             others.put(value, out);
@@ -15,10 +15,10 @@ record UsualValueCodec<T>(ValueCodec<T> others, T usual) implements ValueCodec<T
     @Override
     public T take(WireReader in) throws MalformedBytes {
         if (!in.flag()) {
-            return usual;
+            return defaultValue;
         }
         T value = others.take(in);
-        if (value.equals(usual)) {
+        if (value.equals(defaultValue)) {
             throw new MalformedBytes("what is usual is written out before byte " + in.offset());
         }
         return value;

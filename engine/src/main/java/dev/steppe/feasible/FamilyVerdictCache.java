@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * {@link FeasibilityMemo}. Class numbers never change their meaning within a process, so the results hold for all
  * views.
  */
-final class FamilyAnswerCache {
+final class FamilyVerdictCache {
     /** All requirements are met. */
     static final int MET = Integer.MAX_VALUE;
 
@@ -25,7 +25,7 @@ final class FamilyAnswerCache {
     private int[] firstUnmet = new int[0];
     private @Nullable FleetFeasibility survey;
 
-    FamilyAnswerCache(GroupConditions conditions) {
+    FamilyVerdictCache(GroupConditions conditions) {
         this.conditions = conditions;
         List<NodeRequirement> all = conditions.requirements();
         requirements = all.toArray(new NodeRequirement[0]);

@@ -1,0 +1,69 @@
+package dev.steppe.leader;
+
+import dev.steppe.gateway.GatewayMessage.Accepted;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Unknown;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+
+/**
+ * Responses of the leader that wait until the view of this server has their entry, so that whoever gets one finds its
+ * effect there. Owned by the leader agent.
+ */
+final class DeferredResponses {
+    /** How long a response waits for the view. */
+    private static final long WAIT_MAX_MS = 10_000;
+
+    private static final long CHECK_MS = 1_000;
+
+    private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(
+            Comparator.comparingLong(waiter -> waiter.response().index()));
+    private long checkDueMs;
+
+    private record Waiting(Accepted response, Consumer<Answer> onResponse, long deadlineMs) {}
+
+    /** Gives the response once {@code viewIndex}, or that of a later view, has reached its entry. */
+    void add(Answer response, Consumer<Answer> onResponse, long viewIndex, long nowMs) {
+        if (response instanceof Accepted accepted && accepted.index() > viewIndex) {
+            waiting.add(new Waiting(accepted, onResponse, nowMs + WAIT_MAX_MS));
+        } else {
+            onResponse.accept(response);
+        }
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /**
+     * Gives the responses whose entries are in the view of {@code viewIndex}, and gives up those that have waited too
+     * long, such as on a server that was removed from its region. Returns the number of responses.
+     */
+    int doWork(long viewIndex, long nowMs) {
+        int answeredCount = 0;
+        while (!waiting.isEmpty() && waiting.peek().response().index() <= viewIndex) {
+            Waiting waiter = waiting.remove();
+            waiter.onResponse().accept(waiter.response());
+            answeredCount++;
+        }
+        return answeredCount + (waiting.isEmpty() || nowMs < checkDueMs ? 0 : giveUp(nowMs));
+    }
+
+    private int giveUp(long nowMs) {
+        checkDueMs = nowMs + CHECK_MS;
+        List<Waiting> overdue =
+                waiting.stream().filter(waiter -> waiter.deadlineMs() <= nowMs).toList();
+        for (Waiting waiter : overdue) {
+            waiting.remove(waiter);
+            waiter.onResponse()
+                    .accept(new Unknown(
+                            waiter.response().requestId(),
+                            "the request was carried out by entry "
+                                    + waiter.response().index()
+                                    + " of the log, which this server has not received: do not repeat it"));
+        }
+        return overdue.size();
+    }
+}
