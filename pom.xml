@@ -31,7 +31,10 @@
     <url>${steppe.repository}</url>
   </scm>
 
-  <!-- A module uses only modules above it; its ArchitectureTest lists which of their packages. -->
+  <!--
+    A module uses only modules above it; its ArchitectureTest lists which of their packages. Its POM names the nearest of
+    these modules, and the libraries that its own classes import.
+  -->
   <modules>
     <module>raft-log/base</module>
     <module>raft-log</module>
@@ -67,6 +70,8 @@
     <fastcsv.version>4.3.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
+    <!-- Has no patch releases. -->
+    <jackson-annotations.version>2.22</jackson-annotations.version>
     <jazzer.version>0.24.0</jazzer.version>
     <jcstress.version>0.16</jcstress.version>
     <jctools.version>4.0.7</jctools.version>
@@ -266,6 +271,11 @@
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>${jackson-annotations.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
       </dependency>
@@ -335,7 +345,7 @@
         <artifactId>jmh-core</artifactId>
         <version>${jmh.version}</version>
       </dependency>
-      <!-- @Nullable for NullAway; its annotations need not be there at run time. -->
+      <!-- @Nullable for NullAway. Only agent and harness need the annotations at run time. -->
       <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
@@ -407,6 +417,18 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${steppe.root}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -638,7 +660,7 @@
           <version>3.6.1</version>
           <executions>
             <execution>
-              <!-- The checker of package tables, the reader of scheduling cases and the way to wait; each module compiles them into its own tests. -->
+              <!-- Shared fixtures, which each module compiles into its own tests: package tables, cases, child JVMs and waiting. -->
               <id>architecture-test-source</id>
               <phase>generate-test-sources</phase>
               <goals>

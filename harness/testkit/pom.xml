@@ -21,6 +21,10 @@
       <artifactId>client</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.steppe</groupId>
       <artifactId>raft-log</artifactId>
       <type>test-jar</type>
