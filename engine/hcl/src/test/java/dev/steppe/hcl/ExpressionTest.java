@@ -111,6 +111,15 @@ final class ExpressionTest {
         assertEquals("false", value("can(fileset(\"/\", \"*\"))"));
     }
 
+    /** The first hash is that of another implementation, so the verifier is no mere mirror of the library. */
+    @Test
+    void hashesPasswordsAsOthersDo() throws Exception {
+        String foreign = "$2a$04$VPSOV7S18eN2KWGQMs/0R.bWEQkG.0NqFKuTtq2M4FcUz097XGcVa";
+        for (String hash : List.of(foreign, value("bcrypt(\"x\", 4)").replace("\"", ""))) {
+            assertTrue(BCrypt.verifyer().verify("x".toCharArray(), hash).verified, hash);
+        }
+    }
+
     @Test
     void hashesTheFirst72BytesOfAPassword() throws Exception {
         for (String password : List.of("", "x", "é".repeat(35) + "x", "é".repeat(36), "x" + "é".repeat(100))) {
