@@ -17,6 +17,7 @@ public final class Eventually {
     /** Shorter than the timeouts of test classes, which cannot name the last value. */
     private static final Duration DEADLINE = Duration.ofSeconds(50);
 
+    private static final Duration SLOW_DEADLINE = Duration.ofSeconds(120);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private Eventually() {}
@@ -39,6 +40,11 @@ public final class Eventually {
     /** Waits for a condition that has no value worth showing; {@code description} names it in the failure. */
     public static void holds(String description, Callable<Boolean> condition) {
         polling().alias(description).until(condition);
+    }
+
+    /** As {@link #holds}, for two minutes: for processes whose disks or links a test slows down, fills or breaks. */
+    public static void holdsOnSlowSystem(String description, Callable<Boolean> condition) {
+        polling().atMost(SLOW_DEADLINE).alias(description).until(condition);
     }
 
     private static ConditionFactory polling() {

@@ -41,7 +41,7 @@ final class FilledDiskTest {
         try {
             fillAndClear(mountPoint, 1);
         } finally {
-            Eventually.holds(
+            Eventually.holdsOnSlowSystem(
                     "no process to use " + mountPoint,
                     () -> SystemTools.exitCode("umount", mountPoint.toString()) == 0);
         }
@@ -97,7 +97,7 @@ final class FilledDiskTest {
     /** Takes all there is, and what the server gives back, until {@code isNoticed} holds. */
     private static void fill(Path filler, Condition isNoticed) throws IOException {
         try (OutputStream out = Files.newOutputStream(filler)) {
-            Eventually.holds(
+            Eventually.holdsOnSlowSystem(
                     "the server to refuse commands, answer reads and tell people that the disk is full", () -> {
                         takeAll(out, 64 << 10);
                         takeAll(out, 1);

@@ -93,7 +93,7 @@ final class GroupDiskTest {
     /** Waits for a leader other than {@code excluded} in the latest term that acknowledges commands. */
     private int awaitLeader(int excluded) throws Exception {
         int[] leader = {-1};
-        Eventually.holds("a leader other than " + excluded, () -> {
+        Eventually.holdsOnSlowSystem("a leader other than " + excluded, () -> {
             leader[0] = newestLeader();
             return leader[0] >= 0 && leader[0] != excluded;
         });
@@ -124,7 +124,7 @@ final class GroupDiskTest {
         for (ServerChild child : children) {
             child.pause();
         }
-        Eventually.holds(
+        Eventually.holdsOnSlowSystem(
                 "all members to hold the same",
                 () -> children.stream()
                                 .map(child -> {
@@ -158,7 +158,7 @@ final class GroupDiskTest {
                     .redirectErrorStream(true)
                     .redirectOutput(folder.resolve("tracer").toFile())
                     .start();
-            Eventually.holds("a call to be caught", () -> !process.isAlive() || isWritten(file));
+            Eventually.holdsOnSlowSystem("a call to be caught", () -> !process.isAlive() || isWritten(file));
             assertTrue(process.isAlive() || isWritten(file), "strace could not hold the process");
             return new Tracer(process);
         }
@@ -170,7 +170,7 @@ final class GroupDiskTest {
         @Override
         public void close() {
             process.destroy();
-            Eventually.holds("strace to let go", () -> !process.isAlive());
+            Eventually.holdsOnSlowSystem("strace to let go", () -> !process.isAlive());
         }
     }
 }

@@ -130,7 +130,7 @@ public final class LoopDisk implements AutoCloseable {
     private void unmount() {
         if (isMounted) {
             // A process that was killed may still be going away.
-            Eventually.holds(
+            Eventually.holdsOnSlowSystem(
                     "no process to use " + mountPoint,
                     () -> SystemTools.exitCode("umount", mountPoint.toString()) == 0);
             isMounted = false;
@@ -141,7 +141,8 @@ public final class LoopDisk implements AutoCloseable {
     public void close() throws IOException {
         if (isOuterMounted) {
             unmount();
-            Eventually.holds("no process to use " + outer, () -> SystemTools.exitCode("umount", outer.toString()) == 0);
+            Eventually.holdsOnSlowSystem(
+                    "no process to use " + outer, () -> SystemTools.exitCode("umount", outer.toString()) == 0);
             isOuterMounted = false;
         }
         SystemTools.run("rm", "-rf", folder.toString());

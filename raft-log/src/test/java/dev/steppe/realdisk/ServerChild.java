@@ -164,14 +164,15 @@ public final class ServerChild implements AutoCloseable {
     /** Waits for {@code count} more acknowledgements. */
     public void awaitAcks(int count) {
         int target = ackCount.get() + count;
-        Eventually.holds(
+        Eventually.holdsOnSlowSystem(
                 count + " acknowledgements; it said: " + words(), () -> ackCount.get() >= target || !process.isAlive());
         assertTrue(ackCount.get() >= target, () -> "it ended by itself; it said: " + words());
     }
 
     /** Waits for {@code count} acknowledgements; false if it ended before that. */
     public boolean isServing(int count) {
-        Eventually.holds("a server to serve or to end", () -> ackCount.get() >= count || !process.isAlive());
+        Eventually.holdsOnSlowSystem(
+                "a server to serve or to end", () -> ackCount.get() >= count || !process.isAlive());
         return ackCount.get() >= count;
     }
 
