@@ -19,6 +19,10 @@
       <message key="name.invalidPattern"
                value="Type ''{0}'': name it for its subject; Util, Helper, Manager, Impl, Base, Common and Misc are refused."/>
     </module>
+    <module name="IllegalIdentifierName">
+      <property name="format" value="^(?!one$).+$"/>
+      <message key="name.invalidPattern" value="Name ''{0}'' by its noun: allocation, node, entry."/>
+    </module>
     <module name="EmptyBlock">
       <property name="tokens" value="LITERAL_CATCH"/>
       <property name="option" value="statement"/>

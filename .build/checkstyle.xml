@@ -32,6 +32,10 @@
       <message key="name.invalidPattern"
                value="Type ''{0}'': name it for its subject; Util, Helper, Manager, Impl, Base, Common and Misc are refused."/>
     </module>
+    <module name="IllegalIdentifierName">
+      <property name="format" value="^(?!one$).+$"/>
+      <message key="name.invalidPattern" value="Name ''{0}'' by its noun: allocation, node, entry."/>
+    </module>
     <!-- A number wears its unit at the end: timeoutMs, sizeBytes. -->
     <module name="MemberName">
       <property name="format" value="^(?!(timeout|size|delay|interval)$)[a-z][a-zA-Z0-9]*$"/>

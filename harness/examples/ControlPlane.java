@@ -18,7 +18,7 @@ import java.util.stream.*;
 /** A control plane for 200 machines in 3 zones, on 3 servers. It plays the agents on the machines, too: onChange. */
 public final class ControlPlane {
     private static final JobKey WEB = JobKey.of("web");
-    private static final Predicate<Deployment> OVER = one -> one.status().isTerminal();
+    private static final Predicate<Deployment> OVER = deployment -> deployment.status().isTerminal();
     private final Engine engine;
     private volatile EngineView view;
 
@@ -48,7 +48,7 @@ public final class ControlPlane {
     /** One of three servers with the same state. Each takes every request; here they are in one process. */
     private static Engine open(int id, Path directory) throws Exception {
         int port = Integer.getInteger("port", 4646);
-        var members = Stream.of(1, 2, 3).map(one -> new Member(one, "localhost", port + 2 * one)).toList();
+        var members = Stream.of(1, 2, 3).map(id -> new Member(id, "localhost", port + 2 * id)).toList();
         return Engine.open(EngineConfig.in(directory.resolve("" + id)).withCluster(Cluster.member(id, members)));
     }
 
@@ -76,7 +76,7 @@ public final class ControlPlane {
     private void placeAndExplain() throws Exception {
         long version = must(engine.submit(web("1.0", 1))).version();
         System.out.println("web runs in " + engine.settled(WEB).join().running().stream()
-                .map(one -> engine.view().node(one.nodeId()).orElseThrow().node().datacenter())
+                .map(allocation -> engine.view().node(allocation.nodeId()).orElseThrow().node().datacenter())
                 .collect(Collectors.groupingBy(zone -> zone, TreeMap::new, Collectors.counting())));
         System.out.println("with 9 cores: " + engine.explain(web("1.0", 9)).join().remedies().get(0));
         until(version, OVER);
@@ -85,7 +85,7 @@ public final class ControlPlane {
     /** A release whose canary is promoted, and one that does not start: the job then returns to the last good one. */
     private void update() throws Exception {
         long good = must(engine.submit(web("1.1", 1))).version();
-        until(good, one -> one.groups().get(0).healthyCount() == 1);
+        until(good, deployment -> deployment.groups().get(0).healthyCount() == 1);
         must(engine.promote(WEB));
         System.out.println("release 1.1: " + until(good, OVER).status());
         long broken = must(engine.submit(web("broken", 1))).version();
@@ -119,13 +119,13 @@ public final class ControlPlane {
 
     /** Called with every change, one at a time. Agents start what is new on their machines, and report. */
     private synchronized void onChange(StateChange change) {
-        for (Allocation one : change.allocations()) {
-            if (!one.isTerminal() && one.status().client() == ClientStatus.PENDING) {
-                Job job = change.view().job(one.slot().job()).orElseThrow().spec();
+        for (Allocation allocation : change.allocations()) {
+            if (!allocation.isTerminal() && allocation.status().client() == ClientStatus.PENDING) {
+                Job job = change.view().job(allocation.slot().job()).orElseThrow().spec();
                 boolean starts = !"broken".equals(job.groups().get(0).tasks().get(0).env().get("RELEASE"));
                 ClientStatus status = starts ? ClientStatus.RUNNING : ClientStatus.FAILED;
-                var report = new AllocationReport(one.id(), status, starts ? Health.HEALTHY : Health.UNHEALTHY);
-                Engine.retrying(() -> engine.report(one.nodeId(), List.of(report)));
+                var report = new AllocationReport(allocation.id(), status, starts ? Health.HEALTHY : Health.UNHEALTHY);
+                Engine.retrying(() -> engine.report(allocation.nodeId(), List.of(report)));
             }
         }
         view = change.view();
@@ -134,7 +134,7 @@ public final class ControlPlane {
 
     /** Waits until the deployment of a version of the service is as wanted. */
     private synchronized Deployment until(long version, Predicate<Deployment> isWanted) throws InterruptedException {
-        Predicate<Deployment> isFound = one -> one.version().jobVersion() == version && isWanted.test(one);
+        Predicate<Deployment> isFound = found -> found.version().jobVersion() == version && isWanted.test(found);
         while (view.deployments(WEB).stream().noneMatch(isFound)) {
             wait(); // onChange notifies.
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the submission of a job would do, planned on one view without any effect.
  *
- * @param refusal why the submission would be refused, a message; empty if it would be accepted
+ * @param refusal why the submission would be refused; empty if it would be accepted
  * @param index last log entry of the view; 0 if refused
  * @param version the version that the job would have; -1 if refused
  * @param groups one for each group, in the order of the job; empty if refused, and for a periodic or parameterized job,

@@ -104,7 +104,7 @@ public interface Engine extends AutoCloseable {
     CompletableFuture<EngineAnswer> down(String nodeId);
 
     /**
-     * Submits a job. A multi-region job goes to the rollout watcher, and is refused with a sentence if the class path
+     * Submits a job. A multi-region job goes to the rollout watcher, and is refused with a message if the class path
      * has none.
      */
     CompletableFuture<EngineAnswer> submit(Job job);
@@ -151,7 +151,7 @@ public interface Engine extends AutoCloseable {
 
     /** Like {@link #dispatch}, but the answer names the child. */
     default CompletableFuture<Launch> launch(JobKey parent, SortedMap<String, String> meta, byte[] payload) {
-        return notSupported().thenApply(answer -> new Launch(answer, null));
+        return notSupported().thenApply(response -> new Launch(response, null));
     }
 
     /**
@@ -227,7 +227,8 @@ public interface Engine extends AutoCloseable {
     }
 
     /**
-     * Creates or changes a quota of this region ({@code engine/docs/operate/quotas.md}). A lower limit stops nothing that runs.
+     * Creates or changes a quota of this region ({@code engine/docs/operate/quotas.md}). A lower limit stops nothing
+     * that runs.
      *
      * @param name 1 to 128 letters, digits, dashes or underscores
      */
@@ -317,7 +318,7 @@ public interface Engine extends AutoCloseable {
         return watch(0, listener, executor);
     }
 
-    /** The same on the executor of {@link EngineConfig#withCallbacks}; refused with a sentence if there is none. */
+    /** The same on the executor of {@link EngineConfig#withCallbacks}; refused with a message if there is none. */
     default Subscription watch(long sinceIndex, Consumer<? super StateChange> listener) {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }

@@ -104,7 +104,7 @@ public final class Archive implements AutoCloseable {
         return writer.refusedCount();
     }
 
-    /** Why nothing is kept although it should be, a message; null without a fault. */
+    /** Why nothing is kept although it should be; null without a fault. */
     public @Nullable String fault() {
         return writer.fault();
     }

@@ -614,7 +614,7 @@ public sealed interface Command {
             writes = Required.list("WriteKeyValues.writes", writes);
         }
 
-        /** Which key cannot be written, and why, a message; empty if all can. */
+        /** Which key cannot be written, and why; empty if all can be. */
         public String refusal() {
             Set<String> keys = new HashSet<>(); // look-up only, never iterated
             for (Write write : writes) {

@@ -17,22 +17,22 @@ public final class DeviceMatch {
     private final List<DeviceCondition> constraints;
     private final List<DeviceCondition> affinities;
 
-    private DeviceMatch(DeviceAsk ask, ConditionParser conditionParser) {
-        this.ask = ask;
-        id = List.of(ask.name().split("/", 3));
-        constraints = new ArrayList<>(ask.constraints().size());
-        for (Constraint constraint : ask.constraints()) {
+    private DeviceMatch(DeviceAsk request, ConditionParser conditionParser) {
+        this.ask = request;
+        id = List.of(request.name().split("/", 3));
+        constraints = new ArrayList<>(request.constraints().size());
+        for (Constraint constraint : request.constraints()) {
             constraints.add(new DeviceCondition(constraint, conditionParser));
         }
-        affinities = new ArrayList<>(ask.affinities().size());
-        for (Affinity affinity : ask.affinities()) {
+        affinities = new ArrayList<>(request.affinities().size());
+        for (Affinity affinity : request.affinities()) {
             affinities.add(new DeviceCondition(affinity.condition(), conditionParser));
         }
     }
 
     /** Parses the request with the syntax of {@code conditionParser}. */
-    public static DeviceMatch of(DeviceAsk ask, ConditionParser conditionParser) {
-        return new DeviceMatch(ask, conditionParser);
+    public static DeviceMatch of(DeviceAsk request, ConditionParser conditionParser) {
+        return new DeviceMatch(request, conditionParser);
     }
 
     public DeviceAsk ask() {

@@ -101,7 +101,7 @@ final class HostVolumes {
         return accessOf(request).equals(SINGLE_WRITER);
     }
 
-    /** Whether an allocation may write the volume; {@code requests} are the requests of its group, null if unknown. */
+    /** Whether an allocation may write the volume; {@code requests} are those of its group, null if unknown. */
     static boolean mayWrite(Allocation by, String source, @Nullable List<VolumeAsk> requests) {
         return requests == null || requests.stream().anyMatch(request -> isWriting(request, by, source));
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class VolumeRequirements {
     private final JobKey job;
     private final String group;
-    private final List<VolumeAsk> asks;
+    private final List<VolumeAsk> volumeRequests;
     private final Function<VerifyView, Collection<Volume>> volumes;
     private @Nullable Requests current;
 
@@ -46,7 +46,7 @@ final class VolumeRequirements {
         this.job = job;
         this.group = group.name();
         this.volumes = volumes;
-        asks = hostFirst(group.needs().volumes());
+        volumeRequests = hostFirst(group.needs().volumes());
     }
 
     private static List<VolumeAsk> hostFirst(List<VolumeAsk> all) {
@@ -60,12 +60,12 @@ final class VolumeRequirements {
 
     /** Whether there are no requests: then every node is feasible, and no other method needs to be called. */
     boolean isEmpty() {
-        return asks.isEmpty();
+        return volumeRequests.isEmpty();
     }
 
     /** Sets the allocation that the next calls refer to: its ordinal, and the plan so far. */
     void use(ProposedRows proposal, int ordinal) {
-        if (asks.isEmpty()) {
+        if (volumeRequests.isEmpty()) {
             return;
         }
         Requests before = current;
@@ -79,8 +79,8 @@ final class VolumeRequirements {
             host = new HostVolumes(job, group, context);
             csi = new CsiVolumes(job, context);
         }
-        List<Request> requests = new ArrayList<>(asks.size());
-        for (VolumeAsk request : asks) {
+        List<Request> requests = new ArrayList<>(volumeRequests.size());
+        for (VolumeAsk request : volumeRequests) {
             String source = request.sourceOf(ordinal);
             boolean isSticky = request.kind() == VolumeAsk.Kind.HOST && request.sticky();
             requests.add(new Request(request, source, isSticky ? host.reserved(source) : Set.of()));

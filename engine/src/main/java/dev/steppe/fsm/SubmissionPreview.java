@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class SubmissionPreview {
     private SubmissionPreview() {}
 
-    /** Why the job would be refused although it breaks no rule itself, a message; empty if it would be stored. */
+    /** Why the job would be refused although it breaks no rule itself; empty if it would be stored. */
     public static String refusal(StateView state, Job job) {
         Refusal refusal = check(state, job);
         return refusal == null ? "" : refusal.message();

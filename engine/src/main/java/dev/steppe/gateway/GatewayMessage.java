@@ -375,7 +375,7 @@ public sealed interface GatewayMessage {
     /**
      * A rollout, after a command.
      *
-     * @param problem what was not done, a message; empty if all was
+     * @param problem what was not done; empty if all was
      */
     record Rollout(long requestId, String problem, RolloutReport report) implements Answer {}
 

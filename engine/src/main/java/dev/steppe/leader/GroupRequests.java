@@ -42,12 +42,12 @@ final class GroupRequests {
     private static final int NOBODY = -1;
 
     private final RaftServer<CommandOutcome> raft;
-    private final Mailbox<? super LeaderMessage.GroupAnswer> inbox;
+    private final Mailbox<? super LeaderMessage.GroupResponse> inbox;
     private final ArrayDeque<Change> delayed = new ArrayDeque<>();
     private int openCount;
 
     /** {@code inbox} of the owner needs capacity for 4,096 responses besides all others. */
-    GroupRequests(RaftServer<CommandOutcome> raft, Mailbox<? super LeaderMessage.GroupAnswer> inbox) {
+    GroupRequests(RaftServer<CommandOutcome> raft, Mailbox<? super LeaderMessage.GroupResponse> inbox) {
         this.raft = raft;
         this.inbox = inbox;
     }
@@ -84,7 +84,7 @@ final class GroupRequests {
 
     /** The response is given on the owner, like all others. */
     private void post(Consumer<Answer> onResponse, Answer response) {
-        if (!inbox.offer(new LeaderMessage.GroupAnswer(onResponse, response))) {
+        if (!inbox.offer(new LeaderMessage.GroupResponse(onResponse, response))) {
             throw Invariant.broken(
                     "the mailbox is full, an answer is lost: messages, capacity",
                     inbox.waitingCount(),

@@ -209,24 +209,24 @@ public final class LeaderAgent implements WakeableAgent {
     }
 
     void onRequest(LeaderMessage.Request request) {
-        Consumer<Answer> onResponse = request.answered();
-        long requestId = request.ask().requestId();
-        if (!leading && !(request.ask() instanceof GatewayMessage.FindServers)) {
+        Consumer<Answer> onResponse = request.onResponse();
+        long requestId = request.message().requestId();
+        if (!leading && !(request.message() instanceof GatewayMessage.FindServers)) {
             onResponse.accept(new GatewayMessage.NotLeader(requestId, leaderId));
             return;
         }
-        Refusal refusal = authorizer.authorize(request.principal(), request.ask(), published.get());
+        Refusal refusal = authorizer.authorize(request.principal(), request.message(), published.get());
         if (refusal != null) {
             onResponse.accept(new GatewayMessage.Refused(requestId, refusal));
-        } else if (request.ask() instanceof GatewayMessage.FindServers) {
+        } else if (request.message() instanceof GatewayMessage.FindServers) {
             onResponse.accept(new GatewayMessage.Servers(requestId, leaderId, members.places()));
-        } else if (request.ask() instanceof GatewayMessage.Watch watch) {
+        } else if (request.message() instanceof GatewayMessage.Watch watch) {
             nodeWatches.add(watch, onResponse, seen, raft.logTimeMs());
-        } else if (request.ask() instanceof GatewayMessage.WatchVariables watch) {
+        } else if (request.message() instanceof GatewayMessage.WatchVariables watch) {
             variables.watches().add(watch, onResponse, seen, raft.logTimeMs());
-        } else if (request.ask() instanceof GatewayMessage.ReadVariables read) {
+        } else if (request.message() instanceof GatewayMessage.ReadVariables read) {
             variables.handle(read, request, published.get());
-        } else if (!(request.ask() instanceof GatewayMessage.OfServer message)) {
+        } else if (!(request.message() instanceof GatewayMessage.OfServer message)) {
             handler.handle(request, published.get(), levelUpgrade.level());
         } else if (message instanceof GatewayMessage.ChangeMembers change) {
             group.change(change, onResponse);
@@ -244,12 +244,13 @@ public final class LeaderAgent implements WakeableAgent {
 
     void onToLeader(LeaderMessage.ToLeader request) {
         if (toLeader.unansweredCount() >= REQUESTS_MAX) {
-            request.answered().accept(new GatewayMessage.Busy(request.ask().requestId()));
+            request.onResponse()
+                    .accept(new GatewayMessage.Busy(request.message().requestId()));
         } else {
             toLeader.ask(
-                    request.ask(),
+                    request.message(),
                     response -> deferredResponses.add(
-                            response, request.answered(), published.get().index(), members.clockMs()));
+                            response, request.onResponse(), published.get().index(), members.clockMs()));
         }
     }
 

@@ -31,7 +31,7 @@ public sealed interface LeaderMessage {
                     LeaseFailed,
                     LeaseContinued,
                     ProposalOutcome,
-                    GroupAnswer,
+                    GroupResponse,
                     FromServer {}
 
     /**
@@ -88,7 +88,7 @@ public sealed interface LeaderMessage {
     /**
      * The planner has finished its lease of {@code term}.
      *
-     * @param conclusion null if it has no answer
+     * @param conclusion null if it has no response
      * @param failedUnder the claims of its last attempt; null if it submitted placements
      */
     record LeaseFinished(
@@ -126,16 +126,16 @@ public sealed interface LeaderMessage {
 
     // From clients and the embedder.
 
-    /** A request of {@code principal} to this server; {@code answered} is called once, on the leader agent. */
-    record Request(Ask ask, Principal principal, Consumer<Answer> answered) implements External {
+    /** A request of {@code principal} to this server; {@code onResponse} is called once, on the leader agent. */
+    record Request(Ask message, Principal principal, Consumer<Answer> onResponse) implements External {
         /** A request of this process, or of a client that may also own jobs; {@code clientId} 0 = no certificate. */
-        public Request(Ask ask, boolean isRemote, long clientId, Consumer<Answer> answered) {
-            this(ask, isRemote ? Principal.client(clientId) : Principal.SERVER, answered);
+        public Request(Ask request, boolean isRemote, long clientId, Consumer<Answer> onResponse) {
+            this(request, isRemote ? Principal.client(clientId) : Principal.SERVER, onResponse);
         }
 
         /** A request without a certificate. */
-        public Request(Ask ask, boolean isRemote, Consumer<Answer> answered) {
-            this(ask, isRemote, 0, answered);
+        public Request(Ask request, boolean isRemote, Consumer<Answer> onResponse) {
+            this(request, isRemote, 0, onResponse);
         }
 
         /** See {@link Principal#clientId()}. */
@@ -150,10 +150,10 @@ public sealed interface LeaderMessage {
     }
 
     /**
-     * A request of this process to the leader, wherever that is; {@code answered} is called once, and only when the
+     * A request of this process to the leader, wherever that is; {@code onResponse} is called once, and only when the
      * view of this server has the accepted entry.
      */
-    record ToLeader(Ask ask, Consumer<Answer> answered) implements External {
+    record ToLeader(Ask message, Consumer<Answer> onResponse) implements External {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.onToLeader(this);
@@ -170,11 +170,11 @@ public sealed interface LeaderMessage {
 
     // From the Raft group and other servers of the region.
 
-    /** An answer that another thread has found; {@code answered} is called on the leader agent. */
-    record GroupAnswer(Consumer<Answer> answered, Answer answer) implements Internal {
+    /** A response that another thread has found; {@code onResponse} is called on the leader agent. */
+    record GroupResponse(Consumer<Answer> onResponse, Answer response) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
-            answered.accept(answer);
+            onResponse.accept(response);
         }
     }
 

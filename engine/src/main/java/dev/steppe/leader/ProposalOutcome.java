@@ -26,7 +26,7 @@ sealed interface ProposalOutcome extends LeaderMessage.Internal, ApplierMessage 
         }
     }
 
-    /** The command was not applied here; {@code reason} is a message for people. */
+    /** The command was not applied here; {@code reason} is written for people. */
     record Lost(Proposals proposals, Proposals.OutcomeHandler handler, Proposals.Loss loss, String reason)
             implements ProposalOutcome {
         @Override

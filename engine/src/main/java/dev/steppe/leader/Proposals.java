@@ -42,7 +42,7 @@ final class Proposals {
         /** Committed and applied. */
         void applied(CommandOutcome outcome);
 
-        /** Not applied here; {@code reason} is a message for people. */
+        /** Not applied here; {@code reason} is written for people. */
         void lost(Loss loss, String reason);
     }
 

@@ -67,13 +67,13 @@ final class RequestHandler {
     }
 
     /**
-     * Handles a request; its {@code answered} is called once, on the owner.
+     * Handles a request; its {@code onResponse} is called once, on the owner.
      *
      * @param level at which a command that is proposed now will be applied
      */
     void handle(LeaderMessage.Request request, StateView view, int level) {
-        Ask message = request.ask();
-        Consumer<Answer> onResponse = request.answered();
+        Ask message = request.message();
+        Consumer<Answer> onResponse = request.onResponse();
         if (message instanceof GatewayMessage.Beat beat) {
             tasks.onHeartbeats(beat.nodeIds());
             onResponse.accept(heartbeatResponse(beat, view));

@@ -41,7 +41,7 @@ final class VariableRequests {
         Allocation row = view.allocation(read.allocation());
         Reading reading = row == null ? null : reading(row, view);
         if (reading == null) {
-            request.answered()
+            request.onResponse()
                     .accept(new Refused(
                             read.requestId(), Refusal.of(RefusalCode.ALLOCATION_OF_OTHER_CLIENT, read.allocation())));
             return;
@@ -49,7 +49,7 @@ final class VariableRequests {
         reader.read(
                 new VariableReader.Asked(
                         read.requestId(), reading.job(), reading.group(), view::keyValue, read.paths()),
-                response -> inbox.offer(new LeaderMessage.GroupAnswer(request.answered(), response)));
+                response -> inbox.offer(new LeaderMessage.GroupResponse(request.onResponse(), response)));
     }
 
     /** The keys of the variables that an allocation on this node may read; empty if it does not run there. */

@@ -6,7 +6,7 @@ import dev.steppe.model.rollout.RolloutMembership;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Says in a message what each region of a rollout waits for, and who can move it. */
+/** Describes what each region of a rollout waits for, and who can move it. */
 final class RolloutWaits {
     private final RolloutMembership rollout;
     private final List<RegionStatus> regions;

@@ -305,7 +305,7 @@ public final class Planner {
             List<Plan.InPlace> updates = draft.update(wanted.updates());
             List<Plan.Mark> marks = draft.mark(wanted.marks());
             if (explains && job != null) {
-                askNodes(job);
+                checkNodes(job);
             }
             before.accept(draft);
             draft.place(wanted.placements(), limits.rowsMax() - draft.stops().size() - updates.size());
@@ -402,7 +402,8 @@ public final class Planner {
                 return false;
             }
             SortedMap<String, Integer> live = new TreeMap<>();
-            proposal.liveOf(job.key()).forEach(one -> live.merge(one.slot().group(), 1, Integer::sum));
+            proposal.liveOf(job.key())
+                    .forEach(allocation -> live.merge(allocation.slot().group(), 1, Integer::sum));
             return job.spec().groups().stream().anyMatch(group -> live.getOrDefault(group.name(), 0) > group.count());
         }
 
@@ -416,7 +417,7 @@ public final class Planner {
         }
 
         /** Collects the verdicts of the nodes before anything is placed. */
-        private void askNodes(JobVersion job) {
+        private void checkNodes(JobVersion job) {
             for (TaskGroup group : job.spec().groups()) {
                 GroupContext groupContext = terms(job, group.name());
                 Wish request = groupContext.request(0, Wish.Where.ANYWHERE, false);

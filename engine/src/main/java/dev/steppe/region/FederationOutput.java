@@ -44,16 +44,16 @@ public final class FederationOutput {
         /**
          * The response to an operator's command.
          *
-         * @param refusal what was not done, a message; empty if all was
+         * @param refusal what was not done; empty if all was
          * @param report the rollout afterwards; null if there is none
          */
         record Reported(
                 long clientToken, String refusal, @Nullable RolloutReport report) implements Effect {}
 
-        /** The response to a submission or command: nothing was done; a message. */
+        /** The response to a submission or command: nothing was done. */
         record Refused(long clientToken, String message) implements Effect {}
 
-        /** The outcome of a submission is unknown: it may or may not have been registered; a message. */
+        /** The outcome of a submission is unknown: it may or may not have been registered. */
         record Unknown(long clientToken, String message) implements Effect {}
     }
 

@@ -49,7 +49,7 @@ public sealed interface RegionMessage {
      * The response to a {@link CommandRequest}.
      *
      * @param view the state of the region afterwards; null if nothing was proposed
-     * @param detail why it was refused; a message, else empty
+     * @param detail why it was refused, else empty
      */
     record CommandResponse(
             RequestId id, VerbOutcome outcome, @Nullable RegionView view, String detail) implements Response {}

@@ -38,7 +38,7 @@ final class AmountCheck {
         }
     }
 
-    /** What is suspicious, a message; empty if nothing is. */
+    /** What is suspicious; empty if nothing is. */
     static String ofNode(Node node) {
         Resources capacity = node.capacity();
         if (capacity.cpuMhz() < NODE_MIN_MHZ) {

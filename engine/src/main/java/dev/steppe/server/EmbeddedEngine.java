@@ -115,16 +115,16 @@ final class EmbeddedEngine implements Engine {
         nodes.forEach(amounts::check);
         pendingRegistrations.begin(nodes);
         return propose(new Command.RegisterNodes(nodes))
-                .whenComplete((answer, fault) -> pendingRegistrations.end(nodes));
+                .whenComplete((response, fault) -> pendingRegistrations.end(nodes));
     }
 
     @Override
     public CompletableFuture<EngineAnswer> register(List<Node> nodes) {
         List<Node> all = Required.list("nodes", nodes);
         for (int i = 0; i < all.size(); i++) {
-            String breach = NodeRules.refusal(all.subList(i, i + 1));
-            if (!breach.isEmpty()) {
-                return refused(RefusalCode.NODE_INVALID, "node " + i + " of " + all.size() + ": " + breach);
+            String violation = NodeRules.refusal(all.subList(i, i + 1));
+            if (!violation.isEmpty()) {
+                return refused(RefusalCode.NODE_INVALID, "node " + i + " of " + all.size() + ": " + violation);
             }
         }
         return registerFrom(all, 0, new EngineAnswer.Accepted(0, -1));
@@ -136,7 +136,7 @@ final class EmbeddedEngine implements Engine {
             return CompletableFuture.completedFuture(before);
         }
         int end = Math.min(nodes.size(), start + NODES_TOGETHER);
-        return registerTogether(nodes.subList(start, end)).thenCompose(answer -> registerFrom(nodes, end, answer));
+        return registerTogether(nodes.subList(start, end)).thenCompose(response -> registerFrom(nodes, end, response));
     }
 
     @Override
@@ -244,9 +244,9 @@ final class EmbeddedEngine implements Engine {
     public CompletableFuture<Launch> launch(JobKey parent, SortedMap<String, String> meta, byte[] payload) {
         Command.DispatchJob command = dispatchOf(Required.value("parent", parent), meta, payload);
         return propose(command)
-                .thenApply(answer -> new Launch(
-                        answer,
-                        answer instanceof EngineAnswer.Accepted accepted ? command.childAt(accepted.index()) : null));
+                .thenApply(response -> new Launch(
+                        response,
+                        response instanceof EngineAnswer.Accepted accepted ? command.childAt(accepted.index()) : null));
     }
 
     @Override
@@ -421,7 +421,8 @@ final class EmbeddedEngine implements Engine {
         return propose(new Command.ReportAllocations(
                 Required.value("nodeId", nodeId),
                 Required.list("reports", reports).stream()
-                        .map(one -> new Command.ReportAllocations.Report(one.id(), one.client(), one.health()))
+                        .map(report ->
+                                new Command.ReportAllocations.Report(report.id(), report.client(), report.health()))
                         .toList()));
     }
 
@@ -445,10 +446,11 @@ final class EmbeddedEngine implements Engine {
     /** The failures of the newest evaluation; later evaluations may still be open. */
     private static List<GroupFailure> failures(List<Evaluation> evaluations) {
         Evaluation newest = null;
-        for (Evaluation one : evaluations) {
-            boolean isAnswer = one.status() == Evaluation.Status.COMPLETE || one.status() == Evaluation.Status.BLOCKED;
-            if (isAnswer && (newest == null || one.snapshotIndex() >= newest.snapshotIndex())) {
-                newest = one;
+        for (Evaluation evaluation : evaluations) {
+            boolean isResponse = evaluation.status() == Evaluation.Status.COMPLETE
+                    || evaluation.status() == Evaluation.Status.BLOCKED;
+            if (isResponse && (newest == null || evaluation.snapshotIndex() >= newest.snapshotIndex())) {
+                newest = evaluation;
             }
         }
         return newest == null ? List.of() : newest.failures();
@@ -513,7 +515,7 @@ final class EmbeddedEngine implements Engine {
     public CompletableFuture<List<ClusterMember>> members() {
         return leader.read(
                 GatewayMessage.DescribeMembers::new,
-                answer -> answer instanceof GatewayMessage.Members members
+                response -> response instanceof GatewayMessage.Members members
                         ? Optional.of(members.members().stream()
                                 .map(EmbeddedEngine::member)
                                 .toList())

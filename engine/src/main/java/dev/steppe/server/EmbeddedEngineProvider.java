@@ -108,7 +108,7 @@ public final class EmbeddedEngineProvider implements EngineProvider {
                 CLUSTER_ID, address.substring(0, colon + 1) + port, List.of(new RegionLane(region, List.of())));
     }
 
-    /** What is wrong with the cluster, a message; empty if nothing is. */
+    /** What is wrong with the cluster; empty if nothing is. */
     private static String refusal(Cluster cluster) {
         int count = cluster.members().size();
         if (!cluster.isJoining() && (count % 2 == 0 || count > Membership.VOTERS_MAX)) {

@@ -202,7 +202,7 @@ public final class RegionServer implements AutoCloseable {
                 : HeartbeatConfig.every(heartbeatMs).ttlMs(view().nodes().nodeCount());
     }
 
-    /** Why no history is kept although it is configured, a message; null if it is kept or not configured. */
+    /** Why no history is kept although it is configured; null if it is kept or not configured. */
     public @Nullable String archiveFault() {
         Archive archive = parts.archive();
         return archive == null ? null : archive.fault();
@@ -228,7 +228,7 @@ public final class RegionServer implements AutoCloseable {
         failStop.halt(HaltSwitch.FAULT, String.valueOf(fault.getMessage()), fault);
     }
 
-    /** The fault that ended this server, a message; null if there was none. */
+    /** The fault that ended this server; null if there was none. */
     public @Nullable String fault() {
         HaltSwitch.Halt fault = failStop.fault();
         return fault == null ? null : fault.sentence();
@@ -334,7 +334,7 @@ public final class RegionServer implements AutoCloseable {
         return parts.federation().registrationPairs(rolloutId, region);
     }
 
-    /** Why no rollout watcher runs here, a message; null if one does. */
+    /** Why no rollout watcher runs here; null if one does. */
     public @Nullable String watcherAbsence() {
         String absence = parts.federation().watcherAbsence();
         return absence.isEmpty() ? null : absence;

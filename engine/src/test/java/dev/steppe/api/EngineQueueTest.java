@@ -161,13 +161,13 @@ final class EngineQueueTest {
         }
     }
 
-    private void accept(CompletableFuture<EngineAnswer> answer) {
-        assertInstanceOf(EngineAnswer.Accepted.class, await(answer));
+    private void accept(CompletableFuture<EngineAnswer> response) {
+        assertInstanceOf(EngineAnswer.Accepted.class, await(response));
     }
 
-    private <T> T await(CompletableFuture<T> answer) {
-        workUntil(answer::isDone);
-        return answer.join();
+    private <T> T await(CompletableFuture<T> response) {
+        workUntil(response::isDone);
+        return response.join();
     }
 
     private void workUntil(BooleanSupplier isDone) {

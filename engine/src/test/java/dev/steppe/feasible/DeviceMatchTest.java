@@ -45,13 +45,14 @@ final class DeviceMatchTest {
     })
     void readsNames(String name, boolean expected) {
         assertEquals(
-                expected, DeviceMatch.of(ask(name, 1), ConditionParser.NEWEST).isMetBy(T4));
+                expected,
+                DeviceMatch.of(request(name, 1), ConditionParser.NEWEST).isMetBy(T4));
     }
 
     @Test
     void takesTheRestOfANameAsTheModel() {
-        assertTrue(
-                DeviceMatch.of(ask("amd/gpu/mi/50", 1), ConditionParser.NEWEST).isMetBy(MI));
+        assertTrue(DeviceMatch.of(request("amd/gpu/mi/50", 1), ConditionParser.NEWEST)
+                .isMetBy(MI));
     }
 
     @ParameterizedTest(name = "6.7: {0} {1} {2} is {3}")
@@ -95,14 +96,15 @@ final class DeviceMatchTest {
             ${attr.kernel.name}    | is_set     | '' | false
             """)
     void comparesByTypeAndUnit(String left, String operator, String right, boolean expected) {
-        DeviceMatch match = DeviceMatch.of(ask("gpu", 1, constraint(left, operator, right)), ConditionParser.NEWEST);
+        DeviceMatch match =
+                DeviceMatch.of(request("gpu", 1, constraint(left, operator, right)), ConditionParser.NEWEST);
         assertEquals(expected, match.isMetBy(T4));
     }
 
     @Test
     void f13RestrictsInstancesByTheirIds() {
         DeviceMatch match = DeviceMatch.of(
-                ask("gpu", 1, constraint("${device.ids}", "set_contains", "b, c")), ConditionParser.NEWEST);
+                request("gpu", 1, constraint("${device.ids}", "set_contains", "b, c")), ConditionParser.NEWEST);
         assertTrue(match.isMetBy(T4));
         assertFalse(match.isMetBy(MI));
         assertEquals(
@@ -113,19 +115,19 @@ final class DeviceMatchTest {
                         .toList(),
                 "c is not healthy");
         Constraint both = constraint("${device.ids}", "set_contains", "a,b");
-        Constraint one = constraint("${device.ids}", "set_contains", "a");
-        assertTrue(areMet(T4, ask("gpu", 2, both)));
-        assertFalse(areMet(T4, ask("gpu", 2, one)));
-        assertTrue(areMet(T4, ask("gpu", 1, one)));
+        Constraint constraint = constraint("${device.ids}", "set_contains", "a");
+        assertTrue(areMet(T4, request("gpu", 2, both)));
+        assertFalse(areMet(T4, request("gpu", 2, constraint)));
+        assertTrue(areMet(T4, request("gpu", 1, constraint)));
     }
 
     @Test
     void requiresEnoughHealthyInstancesForAllTasks() {
-        assertTrue(areMet(T4, ask("gpu", 2)));
-        assertFalse(areMet(T4, ask("gpu", 3)), "one of three is not healthy");
-        assertTrue(areMet(T4, ask("gpu", 1), ask("nvidia/gpu", 1)));
-        assertFalse(areMet(T4, ask("gpu", 1), ask("nvidia/gpu", 2)));
-        assertTrue(areMet(T4, ask("gpu", 3), MI), "several groups together");
+        assertTrue(areMet(T4, request("gpu", 2)));
+        assertFalse(areMet(T4, request("gpu", 3)), "one of three is not healthy");
+        assertTrue(areMet(T4, request("gpu", 1), request("nvidia/gpu", 1)));
+        assertFalse(areMet(T4, request("gpu", 1), request("nvidia/gpu", 2)));
+        assertTrue(areMet(T4, request("gpu", 3), MI), "several groups together");
         DeviceAsk share = new DeviceAsk("gpu", 0, 600, List.of(), List.of());
         assertTrue(areMet(T4, share, share));
         DeviceGroup failing = new DeviceGroup(
@@ -134,15 +136,15 @@ final class DeviceMatchTest {
                 "l4",
                 List.of(new DeviceGroup.Instance("x", false), new DeviceGroup.Instance("y", true)),
                 new TreeMap<>());
-        assertTrue(areMet(failing, ask("gpu", 1)), "only the first one is not healthy");
-        assertFalse(areMet(failing, ask("gpu", 2)));
+        assertTrue(areMet(failing, request("gpu", 1)), "only the first one is not healthy");
+        assertFalse(areMet(failing, request("gpu", 2)));
         assertFalse(areMet(MI, share, share), "one device never fits both");
-        assertFalse(areMet(MI, ask("gpu", 1), share));
+        assertFalse(areMet(MI, request("gpu", 1), share));
     }
 
     @Test
     void weighsAffinities() {
-        DeviceAsk ask = new DeviceAsk(
+        DeviceAsk request = new DeviceAsk(
                 "gpu",
                 1,
                 0,
@@ -151,24 +153,24 @@ final class DeviceMatchTest {
                         new Affinity(constraint("${device.vendor}", "=", "nvidia"), 60),
                         new Affinity(constraint("${device.attr.memory}", ">", "8 GiB"), -20),
                         new Affinity(constraint("${device.vendor}", "=", "amd"), 50)));
-        assertEquals(40, DeviceMatch.of(ask, ConditionParser.NEWEST).matchedWeight(T4));
+        assertEquals(40, DeviceMatch.of(request, ConditionParser.NEWEST).matchedWeight(T4));
     }
 
-    private static boolean areMet(DeviceGroup there, DeviceAsk ask, DeviceGroup too) {
-        return DeviceRequirements.of(group(ask), ConditionParser.NEWEST).areMetBy(node(List.of(there, too)));
+    private static boolean areMet(DeviceGroup there, DeviceAsk request, DeviceGroup too) {
+        return DeviceRequirements.of(group(request), ConditionParser.NEWEST).areMetBy(node(List.of(there, too)));
     }
 
-    private static boolean areMet(DeviceGroup there, DeviceAsk... asks) {
-        return DeviceRequirements.of(group(asks), ConditionParser.NEWEST).areMetBy(node(List.of(there)));
+    private static boolean areMet(DeviceGroup there, DeviceAsk... requests) {
+        return DeviceRequirements.of(group(requests), ConditionParser.NEWEST).areMetBy(node(List.of(there)));
     }
 
     private static Node node(List<DeviceGroup> devices) {
         return FeasibleWorld.node("n", Map.of(), FeasibleWorld.equipment(Map.of(), devices, List.of(NodeNetwork.HOST)));
     }
 
-    private static TaskGroup group(DeviceAsk... asks) {
+    private static TaskGroup group(DeviceAsk... requests) {
         List<Task> tasks = new ArrayList<>();
-        for (DeviceAsk ask : asks) {
+        for (DeviceAsk request : requests) {
             tasks.add(new Task(
                     "t" + tasks.size(),
                     "exec",
@@ -180,13 +182,13 @@ final class DeviceMatchTest {
                     Opaque.NONE,
                     Opaque.NONE,
                     List.of(),
-                    new TaskNeeds(0, 0, 0, List.of(ask)),
+                    new TaskNeeds(0, 0, 0, List.of(request)),
                     TaskLife.MAIN));
         }
         return FeasibleWorld.group("g").withTasks(tasks);
     }
 
-    private static DeviceAsk ask(String name, int count, Constraint... constraints) {
+    private static DeviceAsk request(String name, int count, Constraint... constraints) {
         return new DeviceAsk(name, count, 0, List.of(constraints), List.of());
     }
 

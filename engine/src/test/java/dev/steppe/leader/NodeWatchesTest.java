@@ -151,7 +151,7 @@ final class NodeWatchesTest {
         watches.end(again::add);
         assertEquals(
                 List.of(new Watch(2, NODE, index)),
-                again.stream().map(LeaderMessage.Request::ask).toList());
+                again.stream().map(LeaderMessage.Request::message).toList());
         add(index);
         assertEquals(2, responses.size(), "a new leader does not know what the client knows");
     }

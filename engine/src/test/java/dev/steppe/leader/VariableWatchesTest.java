@@ -100,6 +100,6 @@ final class VariableWatchesTest {
         watches.end(again::add);
         assertEquals(
                 List.of(new WatchVariables(2, "n1", known)),
-                again.stream().map(LeaderMessage.Request::ask).toList());
+                again.stream().map(LeaderMessage.Request::message).toList());
     }
 }

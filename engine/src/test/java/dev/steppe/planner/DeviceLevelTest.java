@@ -48,7 +48,7 @@ final class DeviceLevelTest {
         EngineWorld world = EngineWorld.atLevel0();
         world.nodes(node(devices("h100", 2), devices("l4", 2)));
         Evaluation evaluation = world.submit(job(request("gpu", 2), request("nvidia/gpu/h100", 2)));
-        assertEquals(0, placed(world, evaluation), "the first release would refuse it");
+        assertEquals(0, placed(world, evaluation), "level 0 would refuse it");
         world.apply(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL));
         assertEquals(1, placed(world, evaluation));
     }

@@ -36,16 +36,16 @@ final class ReconcilerPropertyTest {
         JobWorld world = new JobWorld().submit(randomJob(random));
         for (int step = 0; step < 40; step++) {
             disturb(world, random);
-            ReconcileResult answer = world.reconcile();
-            assertEquals(answer, world.reconcile(), "a pure function");
-            checkAnswer(world, answer);
+            ReconcileResult result = world.reconcile();
+            assertEquals(result, world.reconcile(), "a pure function");
+            checkAnswer(world, result);
             boolean isFull = random.nextInt(3) != 0;
-            world.apply(answer, wanted -> isFull || random.nextBoolean());
+            world.apply(result, wanted -> isFull || random.nextBoolean());
         }
         world.stopJob();
-        ReconcileResult answer = world.reconcile();
-        assertTrue(answer.placements().isEmpty() && answer.deployment().create().isEmpty());
-        world.apply(answer, wanted -> true);
+        ReconcileResult result = world.reconcile();
+        assertTrue(result.placements().isEmpty() && result.deployment().create().isEmpty());
+        world.apply(result, wanted -> true);
         assertEquals(List.of(), world.live());
     }
 
@@ -62,9 +62,9 @@ final class ReconcilerPropertyTest {
         for (int round = 0; round < 60; round++) {
             world.nowMs += 7_200_000;
             world.live().stream()
-                    .filter(one -> one.status().health() != Health.HEALTHY
-                            || one.status().client() != ClientStatus.RUNNING)
-                    .forEach(one -> world.report(one, ClientStatus.RUNNING, Health.HEALTHY));
+                    .filter(allocation -> allocation.status().health() != Health.HEALTHY
+                            || allocation.status().client() != ClientStatus.RUNNING)
+                    .forEach(allocation -> world.report(allocation, ClientStatus.RUNNING, Health.HEALTHY));
             world.promote();
             world.apply(world.reconcile(), wanted -> true);
         }
@@ -77,8 +77,8 @@ final class ReconcilerPropertyTest {
         for (TaskGroup group : world.current().spec().groups()) {
             assertEquals(group.count(), world.workingCount(group.name()));
         }
-        for (Allocation one : world.live()) {
-            assertEquals(world.current().version(), one.origin().jobVersion());
+        for (Allocation allocation : world.live()) {
+            assertEquals(world.current().version(), allocation.origin().jobVersion());
         }
     }
 
@@ -100,7 +100,7 @@ final class ReconcilerPropertyTest {
         world.nowMs += random.nextInt(400_000);
         int kind = random.nextInt(12);
         List<Allocation> live = world.live();
-        Allocation one = live.isEmpty() ? null : live.get(random.nextInt(live.size()));
+        Allocation allocation = live.isEmpty() ? null : live.get(random.nextInt(live.size()));
         if (kind == 0) {
             world.submit(randomJob(random));
         } else if (kind == 1) {
@@ -112,49 +112,52 @@ final class ReconcilerPropertyTest {
                     .forEach(id -> world.setStatus(id, status));
         } else if (kind == 2) {
             world.promote();
-        } else if (one != null) {
-            disturb(world, one, kind);
+        } else if (allocation != null) {
+            disturb(world, allocation, kind);
         }
     }
 
-    private static void disturb(JobWorld world, Allocation one, int kind) {
+    private static void disturb(JobWorld world, Allocation allocation, int kind) {
         switch (kind) {
-            case 3 -> world.nodes.put(one.nodeId(), NodeStatus.DOWN);
-            case 4 -> world.nodes.put(one.nodeId(), NodeStatus.DISCONNECTED);
+            case 3 -> world.nodes.put(allocation.nodeId(), NodeStatus.DOWN);
+            case 4 -> world.nodes.put(allocation.nodeId(), NodeStatus.DISCONNECTED);
             case 5 -> {
-                world.nodes.put(one.nodeId(), NodeStatus.READY);
-                world.report(one, ClientStatus.RUNNING, one.status().health());
+                world.nodes.put(allocation.nodeId(), NodeStatus.READY);
+                world.report(
+                        allocation, ClientStatus.RUNNING, allocation.status().health());
             }
-            case 6 -> world.migrate(one);
-            case 7 -> world.report(one, ClientStatus.FAILED, Health.UNHEALTHY);
-            case 8 -> world.report(one, ClientStatus.COMPLETE, one.status().health());
-            default -> world.report(one, ClientStatus.RUNNING, Health.HEALTHY);
+            case 6 -> world.migrate(allocation);
+            case 7 -> world.report(allocation, ClientStatus.FAILED, Health.UNHEALTHY);
+            case 8 ->
+                world.report(
+                        allocation, ClientStatus.COMPLETE, allocation.status().health());
+            default -> world.report(allocation, ClientStatus.RUNNING, Health.HEALTHY);
         }
     }
 
-    private static void checkAnswer(JobWorld world, ReconcileResult answer) {
+    private static void checkAnswer(JobWorld world, ReconcileResult result) {
         Set<AllocationId> stopped = new HashSet<>();
-        for (Plan.Stop stop : answer.stops()) {
+        for (Plan.Stop stop : result.stops()) {
             assertTrue(world.allocations.containsKey(stop.id()) && stopped.add(stop.id()), "stopped twice, or unknown");
         }
-        for (Placement wanted : answer.placements()) {
+        for (Placement wanted : result.placements()) {
             assertTrue(wanted.version().spec().group(wanted.group()).isPresent());
             assertTrue(wanted.stop() == null || stopped.add(wanted.stop().id()), "stopped twice");
         }
-        answer.marks()
+        result.marks()
                 .forEach(mark -> assertTrue(
-                        answer.stops().stream().noneMatch(stop -> stop.id().equals(mark.id()))));
+                        result.stops().stream().noneMatch(stop -> stop.id().equals(mark.id()))));
         DeploymentContext deploymentContext =
                 DeploymentContext.of(world.current(), List.copyOf(world.deployments.values()));
-        if (deploymentContext.isFailed() || answer.active() != null) {
-            assertTrue(answer.deployment().create().isEmpty(), "a deployment beside another");
+        if (deploymentContext.isFailed() || result.active() != null) {
+            assertTrue(result.deployment().create().isEmpty(), "a deployment beside another");
         }
-        answer.desiredUpdates().forEach((name, tally) -> {
+        result.desiredUpdates().forEach((name, tally) -> {
             TaskGroup group = world.current().spec().group(name).orElse(null);
             int canaryCount = group == null ? 0 : group.update().canary();
             checkTally(tally, countMax(world, name), canaryCount);
-            long placedCount = answer.placements().stream()
-                    .filter(one -> one.group().equals(name))
+            long placedCount = result.placements().stream()
+                    .filter(placement -> placement.group().equals(name))
                     .count();
             long movedCount = placedCount - tally.place() - tally.canary() - tally.destructive();
             assertTrue(movedCount >= 0 && movedCount <= tally.migrate(), "the tally differs from the placements");

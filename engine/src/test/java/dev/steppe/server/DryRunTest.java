@@ -52,7 +52,7 @@ final class DryRunTest {
 
     private static List<String> nodesOf(DryRun run) {
         return run.groups().get(0).placements().stream()
-                .map(one -> one.ordinal() + " on " + one.nodeId())
+                .map(placement -> placement.ordinal() + " on " + placement.nodeId())
                 .toList();
     }
 

@@ -47,8 +47,8 @@ final class EmbeddingTest {
             Task server = Task.of("server", "docker", 500, 256);
             Job hello = Job.of("hello", TaskGroup.of("web", 5, server));
             engine.submit(hello).join();
-            for (Allocation one : engine.settled(hello.key()).join().running()) {
-                seen.add(one.slot().name() + " runs on " + one.nodeId());
+            for (Allocation allocation : engine.settled(hello.key()).join().running()) {
+                seen.add(allocation.slot().name() + " runs on " + allocation.nodeId());
             }
         }
         // README: end

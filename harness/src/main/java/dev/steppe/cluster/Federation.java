@@ -207,22 +207,22 @@ public final class Federation implements AutoCloseable {
     }
 
     /** A new client of {@code region}; the caller must run it as an agent. Owner thread only. */
-    public GatewayClient client(String region, String name, long patienceMs) {
-        return client(name, lanes.get(config.regions().indexOf(region)).servers(), region, patienceMs);
+    public GatewayClient client(String region, String name, long timeoutMs) {
+        return client(name, lanes.get(config.regions().indexOf(region)).servers(), region, timeoutMs);
     }
 
     /** The same, configured with the address of one server only. */
-    GatewayClient clientOf(RegionServer server, String region, String name, long patienceMs) {
+    GatewayClient clientOf(RegionServer server, String region, String name, long timeoutMs) {
         int memberId = server.status().memberId();
         List<ServerLane> all = lanes.get(config.regions().indexOf(region)).servers();
-        return client(name, List.of(all.get(memberId - 1)), region, patienceMs);
+        return client(name, List.of(all.get(memberId - 1)), region, timeoutMs);
     }
 
-    private GatewayClient client(String name, List<ServerLane> lane, String region, long patienceMs) {
+    private GatewayClient client(String name, List<ServerLane> lane, String region, long timeoutMs) {
         PeerIdentity self = new PeerIdentity(FEDERATION_ID, region, PeerRole.CLIENT, nextClientId++, 1);
         Transport transport = new TcpTransport(
                 clientLoops, self, TcpConfig.defaults("forward").withPlaintextLoopback());
-        return new GatewayClient(name, lane, transport, world.clock(), patienceMs);
+        return new GatewayClient(name, lane, transport, world.clock(), timeoutMs);
     }
 
     /** Closes all servers and the event loops. Close the clients first. */

@@ -89,7 +89,7 @@ public final class RegionPaths implements Agent {
 
     @Override
     public int doWork() {
-        relayed.removeIf(one -> one.endIf(one.isClosed || !one.near.isOpen() || isCut(one.path)));
+        relayed.removeIf(relay -> relay.endIf(relay.isClosed || !relay.near.isOpen() || isCut(relay.path)));
         try {
             return selector.selectNow(this::serve);
         } catch (IOException fault) {
@@ -107,8 +107,8 @@ public final class RegionPaths implements Agent {
         }
         if (key.attachment() instanceof Path path) {
             accept((ServerSocketChannel) key.channel(), path);
-        } else if (key.attachment() instanceof Relayed one) {
-            one.relay();
+        } else if (key.attachment() instanceof Relayed relay) {
+            relay.relay();
         }
     }
 
@@ -122,12 +122,12 @@ public final class RegionPaths implements Agent {
             }
             near.configureBlocking(false);
             SocketChannel far = SocketChannel.open();
-            Relayed one = new Relayed(path, near, far);
-            relayed.add(one);
+            Relayed relay = new Relayed(path, near, far);
+            relayed.add(relay);
             far.configureBlocking(false);
             far.connect(path.target);
-            near.register(selector, 0, one);
-            far.register(selector, SelectionKey.OP_CONNECT, one);
+            near.register(selector, 0, relay);
+            far.register(selector, SelectionKey.OP_CONNECT, relay);
         } catch (IOException refused) {
             CloseHelper.quietClose(near); // Whoever connects tries again.
         }
@@ -135,7 +135,7 @@ public final class RegionPaths implements Agent {
 
     @Override
     public void onClose() {
-        relayed.forEach(one -> one.endIf(true));
+        relayed.forEach(relay -> relay.endIf(true));
         selector.keys().forEach(key -> CloseHelper.quietClose(key.channel()));
         CloseHelper.quietClose(selector);
     }

@@ -53,7 +53,7 @@ public final class SimulatedFleet implements Agent {
     private final NanoClock clock;
     private final Runnable onRegistered;
     /** Nodes that are about to ask what they should run. */
-    private final PriorityQueue<SimulatedNode> asking =
+    private final PriorityQueue<SimulatedNode> dueNodes =
             new PriorityQueue<>(Comparator.comparingLong(node -> node.nextWatchMs));
     /** Workloads whose status may have changed; a workload may be in it several times. */
     private final ArrayDeque<Workload> changed = new ArrayDeque<>();
@@ -64,7 +64,7 @@ public final class SimulatedFleet implements Agent {
     private volatile boolean isReconsidering;
     private long syncMs;
     private int registeredCount;
-    private int firstAnswerCount;
+    private int firstResponseCount;
     private int unansweredCount;
     private long nextBeatMs;
     private volatile boolean isUpToDate;
@@ -73,7 +73,7 @@ public final class SimulatedFleet implements Agent {
     /**
      * How often nodes send messages.
      *
-     * @param syncMs shortest time from one answer about what a node should run to its next request
+     * @param syncMs shortest time from one response about what a node should run to its next request
      * @param beatMs shortest interval between heartbeats; it grows to half of what the server allows
      */
     public record Pace(long syncMs, long beatMs) {
@@ -150,11 +150,12 @@ public final class SimulatedFleet implements Agent {
         int workCount = 0;
         if (nowMs >= nextBeatMs) {
             nextBeatMs = nowMs + pace.beatMs();
-            client.ask(requestId -> new GatewayMessage.Renew(requestId, nodeIds), answer -> onRenewed(answer, nowMs));
+            client.request(
+                    requestId -> new GatewayMessage.Renew(requestId, nodeIds), response -> onRenewed(response, nowMs));
             workCount++;
         }
-        while (!asking.isEmpty() && asking.peek().nextWatchMs <= nowMs) {
-            watch(asking.remove());
+        while (!dueNodes.isEmpty() && dueNodes.peek().nextWatchMs <= nowMs) {
+            watch(dueNodes.remove());
             workCount++;
         }
         if (isReconsidering) {
@@ -162,7 +163,7 @@ public final class SimulatedFleet implements Agent {
             simulatedNodes.forEach(node -> node.workloads.values().forEach(this::decideBehaviour));
         }
         workCount += report(nowMs);
-        isUpToDate = firstAnswerCount == nodes.size() && unansweredCount == 0 && changed.isEmpty() && due.isEmpty();
+        isUpToDate = firstResponseCount == nodes.size() && unansweredCount == 0 && changed.isEmpty() && due.isEmpty();
         return workCount;
     }
 
@@ -173,7 +174,7 @@ public final class SimulatedFleet implements Agent {
     public void runAllocations(long newSyncMs) {
         syncMs = newSyncMs;
         nodeIds.forEach(id -> simulatedNodes.add(new SimulatedNode(id)));
-        asking.addAll(simulatedNodes);
+        dueNodes.addAll(simulatedNodes);
     }
 
     /** Determines the behaviour of the running allocations anew, before the next report. For any thread. */
@@ -195,8 +196,8 @@ public final class SimulatedFleet implements Agent {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
-    private void onRenewed(Answer answer, long sentMs) {
-        if (answer instanceof GatewayMessage.Renewed renewed) {
+    private void onRenewed(Answer response, long sentMs) {
+        if (response instanceof GatewayMessage.Renewed renewed) {
             nextBeatMs = Math.max(nextBeatMs, sentMs + renewed.ttlMs() / 2);
         }
     }
@@ -204,8 +205,8 @@ public final class SimulatedFleet implements Agent {
     private void register() {
         int to = Math.min(nodes.size(), registeredCount + REGISTER_MAX);
         RegisterNodes next = new RegisterNodes(nodes.subList(registeredCount, to));
-        client.ask(requestId -> new GatewayMessage.Propose(requestId, next), answer -> {
-            if (answer instanceof GatewayMessage.Accepted) {
+        client.request(requestId -> new GatewayMessage.Propose(requestId, next), response -> {
+            if (response instanceof GatewayMessage.Accepted) {
                 registeredCount = to;
                 if (to == nodes.size()) {
                     if (syncMs != Pace.NEVER) {
@@ -215,7 +216,7 @@ public final class SimulatedFleet implements Agent {
                 } else {
                     register();
                 }
-            } else if (answer instanceof GatewayMessage.Refused refused) {
+            } else if (response instanceof GatewayMessage.Refused refused) {
                 throw new IllegalStateException("machines cannot register: " + refused.sentence());
             } else {
                 register();
@@ -224,20 +225,20 @@ public final class SimulatedFleet implements Agent {
     }
 
     private void watch(SimulatedNode node) {
-        client.ask(requestId -> new GatewayMessage.Watch(requestId, node.id, node.seenIndex), answer -> {
-            // An older answer is of a server that does not know yet that it lost the leadership.
-            if (answer instanceof Assigned assigned && assigned.index() >= node.seenIndex) {
+        client.request(requestId -> new GatewayMessage.Watch(requestId, node.id, node.seenIndex), response -> {
+            // An older response is of a server that does not know yet that it lost the leadership.
+            if (response instanceof Assigned assigned && assigned.index() >= node.seenIndex) {
                 onAssigned(node, assigned);
-            } else if (answer instanceof AssignmentChanges changes && changes.sinceIndex() == node.seenIndex) {
+            } else if (response instanceof AssignmentChanges changes && changes.sinceIndex() == node.seenIndex) {
                 onChanges(node, changes);
             }
             node.nextWatchMs = nowMs() + syncMs;
-            asking.add(node);
+            dueNodes.add(node);
         });
     }
 
     private void onAssigned(SimulatedNode node, Assigned assigned) {
-        firstAnswerCount += node.seenIndex == 0 ? 1 : 0;
+        firstResponseCount += node.seenIndex == 0 ? 1 : 0;
         node.seenIndex = assigned.index();
         long nowMs = nowMs();
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
@@ -308,12 +309,12 @@ public final class SimulatedFleet implements Agent {
             unansweredCount++;
             List<Report> reports =
                     updated.stream().map(workload -> workload.next).toList();
-            client.ask(
+            client.request(
                     requestId -> new GatewayMessage.Propose(requestId, new ReportAllocations(nodeId, reports)),
-                    answer -> {
+                    response -> {
                         unansweredCount--;
-                        updated.forEach(workload -> onReported(workload, answer));
-                        if (answer instanceof GatewayMessage.Accepted) {
+                        updated.forEach(workload -> onReported(workload, response));
+                        if (response instanceof GatewayMessage.Accepted) {
                             reportedCount.addAndGet(updated.size());
                         }
                     });
@@ -321,10 +322,10 @@ public final class SimulatedFleet implements Agent {
         return updates.size();
     }
 
-    private void onReported(Workload workload, Answer answer) {
+    private void onReported(Workload workload, Answer response) {
         workload.isReporting = false;
         changed.add(workload); // Its status may have changed meanwhile, or the report was lost.
-        if (answer instanceof GatewayMessage.Accepted) {
+        if (response instanceof GatewayMessage.Accepted) {
             workload.reported = workload.next;
             if (workload.stopped && workload.reported.client() == ClientStatus.COMPLETE) {
                 workload.node.workloads.remove(workload.assignment.id(), workload);

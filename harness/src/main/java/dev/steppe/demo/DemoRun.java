@@ -31,7 +31,7 @@ import org.agrona.concurrent.Agent;
 
 /** Runs one demo. Owned by the calling thread; the servers use their own threads. */
 public final class DemoRun {
-    private static final long PATIENCE_MS = 120_000;
+    private static final long TIMEOUT_MS = 120_000;
     private static final long POLL_NS = 2_000_000;
     private static final long SYNC_MS = 20;
     private static final long BEAT_MS = 2_000;
@@ -61,7 +61,7 @@ public final class DemoRun {
         return DemoJob.hindrance(job);
     }
 
-    /** Runs the demo; a fault says in one sentence which step did not complete. */
+    /** Runs the demo; a fault names the step that did not complete. */
     public DemoReport run() throws OperatingFault {
         FederationConfig config = new FederationConfig(
                 options.regions(),
@@ -73,7 +73,7 @@ public final class DemoRun {
         try (Federation federation = Federation.start(config, world, timeline::onView)) {
             List<Agent> agents = new ArrayList<>();
             AtomicInteger registeredCount = new AtomicInteger();
-            GatewayClient operator = federation.client(options.regions().get(0), "operator", PATIENCE_MS);
+            GatewayClient operator = federation.client(options.regions().get(0), "operator", TIMEOUT_MS);
             agents.add(operator);
             for (String region : options.regions()) {
                 addMachines(federation, region, registeredCount, agents);
@@ -94,7 +94,7 @@ public final class DemoRun {
     private void addMachines(Federation federation, String region, AtomicInteger registeredCount, List<Agent> agents) {
         Predicate<GatewayMessage.Assignment> failing =
                 assignment -> options.failing().filter(region::equals).isPresent() && assignment.specVersion() == 1;
-        GatewayClient client = federation.client(region, "machines-" + region, PATIENCE_MS);
+        GatewayClient client = federation.client(region, "machines-" + region, TIMEOUT_MS);
         agents.add(client);
         agents.add(new SimulatedFleet(
                 client,
@@ -109,10 +109,10 @@ public final class DemoRun {
             throws OperatingFault {
         timeline.begin(version);
         long startNs = world.clock().nanoTime();
-        Answer answer = submit(operator, machines, spec);
+        Answer response = submit(operator, machines, spec);
         long submitMs = TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - startNs);
-        if (!(answer instanceof GatewayMessage.Accepted accepted) || accepted.version() != version) {
-            throw new OperatingFault("version " + version + " of the job was not accepted: " + sentence(answer));
+        if (!(response instanceof GatewayMessage.Accepted accepted) || accepted.version() != version) {
+            throw new OperatingFault("version " + version + " of the job was not accepted: " + message(response));
         }
         RolloutEnd end = new RolloutEnd(timeline, options.regions(), onFailure, version);
         await(end::isReached, machines, "version " + version + " to come to rest in every region");
@@ -124,38 +124,38 @@ public final class DemoRun {
     }
 
     private Answer submit(GatewayClient operator, AgentHost machines, Job spec) throws OperatingFault {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        CompletableFuture<Answer> response = new CompletableFuture<>();
         long submitTimeMs = world.wallClock().time();
-        boolean posted = operator.post(() -> operator.ask(
+        boolean posted = operator.post(() -> operator.request(
                 requestId -> new GatewayMessage.Submit(requestId, spec, Command.ANY_INDEX, submitTimeMs),
-                answer::complete));
+                response::complete));
         if (!posted) {
             throw new OperatingFault("the operator's mailbox is full: run the demo again");
         }
-        await(answer::isDone, machines, "the submission to be answered");
-        return answer.join();
+        await(response::isDone, machines, "the submission to be answered");
+        return response.join();
     }
 
-    private static String sentence(Answer answer) {
-        if (answer instanceof GatewayMessage.Refused refused) {
+    private static String message(Answer response) {
+        if (response instanceof GatewayMessage.Refused refused) {
             return refused.sentence();
         }
-        if (answer instanceof GatewayMessage.Unknown unknown) {
+        if (response instanceof GatewayMessage.Unknown unknown) {
             return unknown.sentence();
         }
-        return answer.toString();
+        return response.toString();
     }
 
     private void await(BooleanSupplier done, AgentHost machines, String what) throws OperatingFault {
-        long patienceMs = PATIENCE_MS + job.longestRestMs();
+        long timeoutMs = TIMEOUT_MS + job.longestRestMs();
         RolloutDeadline rolloutDeadline = new RolloutDeadline(
-                patienceMs, timeline.changeCount(), world.clock().nanoTime());
+                timeoutMs, timeline.changeCount(), world.clock().nanoTime());
         while (!done.getAsBoolean()) {
             if (!machines.isRunning()) {
                 throw new OperatingFault("the simulated machines stopped while the demo waited for " + what);
             }
             if (rolloutDeadline.isOver(timeline.changeCount(), world.clock().nanoTime())) {
-                throw new OperatingFault("nothing changed for " + patienceMs / 1_000 + " s while the demo waited for "
+                throw new OperatingFault("nothing changed for " + timeoutMs / 1_000 + " s while the demo waited for "
                         + what + ": give the regions more --nodes, or run it again on a quieter machine");
             }
             LockSupport.parkNanos(POLL_NS);

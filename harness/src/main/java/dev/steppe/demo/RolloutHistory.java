@@ -120,7 +120,9 @@ final class RolloutHistory {
     /** The releases of what runs in {@code region}, joined by {@code +}; {@code -} if nothing does. */
     String running(String region) {
         TreeSet<String> releases = new TreeSet<>();
-        live(region).forEach(one -> releases.add(release(region, one.origin().jobVersion())));
+        live(region)
+                .forEach(allocation ->
+                        releases.add(release(region, allocation.origin().jobVersion())));
         return releases.isEmpty() ? NOTHING : String.join("+", releases);
     }
 
@@ -130,7 +132,7 @@ final class RolloutHistory {
         return view == null
                 ? List.of()
                 : view.allocationsOfJob(job).stream()
-                        .filter(one -> !one.isTerminal())
+                        .filter(allocation -> !allocation.isTerminal())
                         .toList();
     }
 
@@ -148,9 +150,9 @@ final class RolloutHistory {
     int healthyCount(String region, long version) {
         StateView view = view(region);
         int count = 0;
-        for (Deployment one : view == null ? List.<Deployment>of() : view.deploymentsOfJob(job)) {
-            if (one.membership() != null && one.version().jobVersion() == version) {
-                count = one.groups().stream()
+        for (Deployment deployment : view == null ? List.<Deployment>of() : view.deploymentsOfJob(job)) {
+            if (deployment.membership() != null && deployment.version().jobVersion() == version) {
+                count = deployment.groups().stream()
                         .mapToInt(Deployment.GroupState::healthyCount)
                         .sum();
             }

@@ -12,7 +12,7 @@ import java.util.SortedMap;
  * @param counts allocations of each region, by name
  * @param servers of each region: 1, 3, 5 or 7
  * @param nodes of each region
- * @param watcher durations of the rollout watcher that are not the usual ones, in milliseconds
+ * @param watcher durations of the rollout watcher that are not the default ones, in milliseconds
  * @param job settings of every submission
  */
 public record RolloutScript(

@@ -182,8 +182,8 @@ final class RolloutTimeline {
                 startOrder.add(region);
             }
             int running = 0;
-            for (DeploymentStatus one : statuses.values()) {
-                running += one == DeploymentStatus.RUNNING ? 1 : 0;
+            for (DeploymentStatus deploymentStatus : statuses.values()) {
+                running += deploymentStatus == DeploymentStatus.RUNNING ? 1 : 0;
             }
             maxRunning = Math.max(maxRunning, running);
         }

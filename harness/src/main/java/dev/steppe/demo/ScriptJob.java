@@ -69,7 +69,7 @@ final class ScriptJob {
     }
 
     /**
-     * The job as it is submitted; {@code IllegalArgumentException} with one sentence about a wrong setting. Allocations
+     * The job as it is submitted; {@code IllegalArgumentException} with a message about a wrong setting. Allocations
      * are replaced by those of the next release, unless {@code in_place} is set.
      */
     Job submission(String release, SortedMap<String, String> settings) {
@@ -148,8 +148,8 @@ final class ScriptJob {
                 .build();
     }
 
-    private long durationMs(SortedMap<String, String> settings, String name, String usual) {
-        String text = settings.getOrDefault(name, usual);
+    private long durationMs(SortedMap<String, String> settings, String name, String defaultValue) {
+        String text = settings.getOrDefault(name, defaultValue);
         long nanos = DurationText.nanosOf(text);
         if (nanos < 0) {
             throw new IllegalArgumentException(name + " must be a duration such as 90s or 10m, not '" + text + "'");
@@ -162,9 +162,9 @@ final class ScriptJob {
         return durationMs == 0 ? 0 : Math.max(1, Math.round(durationMs / speed));
     }
 
-    private static int count(SortedMap<String, String> settings, String name, int usual) {
-        String text = settings.getOrDefault(name, String.valueOf(usual));
-        if (text.isEmpty() || text.length() > DIGITS_MAX || text.chars().anyMatch(one -> one < '0' || one > '9')) {
+    private static int count(SortedMap<String, String> settings, String name, int defaultValue) {
+        String text = settings.getOrDefault(name, String.valueOf(defaultValue));
+        if (text.isEmpty() || text.length() > DIGITS_MAX || text.chars().anyMatch(c -> c < '0' || c > '9')) {
             throw new IllegalArgumentException(name + " must be a number from 0 up, not '" + text + "'");
         }
         return Integer.parseInt(text);
@@ -173,14 +173,16 @@ final class ScriptJob {
     private static <E> E choice(
             SortedMap<String, String> settings, String name, E[] values, Function<E, String> textOf) {
         String text = settings.get(name);
-        List<String> texts =
-                Arrays.stream(values).map(textOf).filter(one -> !one.isEmpty()).toList();
+        List<String> texts = Arrays.stream(values)
+                .map(textOf)
+                .filter(word -> !word.isEmpty())
+                .toList();
         if (text == null) {
             return values[0];
         }
-        for (E one : values) {
-            if (textOf.apply(one).equals(text) && !text.isEmpty()) {
-                return one;
+        for (E constant : values) {
+            if (textOf.apply(constant).equals(text) && !text.isEmpty()) {
+                return constant;
             }
         }
         throw new IllegalArgumentException(name + " must be " + String.join(" or ", texts) + ", not '" + text + "'");

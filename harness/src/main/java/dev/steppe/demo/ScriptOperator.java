@@ -33,16 +33,16 @@ final class ScriptOperator {
     private final ScriptRegions regions;
     private final RolloutHistory history;
     private final ScriptJob job;
-    private final SortedMap<String, String> usual;
+    private final SortedMap<String, String> defaults;
     private final TreeMap<String, Long> planned = new TreeMap<>();
     private long version = -1;
 
-    /** @param usual settings of every submission that has no others */
-    ScriptOperator(ScriptRegions regions, RolloutHistory history, ScriptJob job, SortedMap<String, String> usual) {
+    /** @param defaults settings of every submission that has no others */
+    ScriptOperator(ScriptRegions regions, RolloutHistory history, ScriptJob job, SortedMap<String, String> defaults) {
         this.regions = regions;
         this.history = history;
         this.job = job;
-        this.usual = usual;
+        this.defaults = defaults;
     }
 
     /** The newest version that was accepted; -1 before the first. */
@@ -50,7 +50,7 @@ final class ScriptOperator {
         return version;
     }
 
-    /** Does what the step says, and waits for the answer: empty, or why it was refused. */
+    /** Does what the step says, and waits for the response: empty, or why it was refused. */
     String carryOut(ScriptStep step) throws OperatingFault {
         String region = step.operand(0);
         return switch (step.verb()) {
@@ -113,8 +113,8 @@ final class ScriptOperator {
         }
     }
 
-    /** What a question shows about {@code asked}, the version of the last submission. */
-    String answer(ScriptVerb question, long asked) {
+    /** What a question shows about {@code requested}, the version of the last submission. */
+    String response(ScriptVerb question, long requested) {
         List<String> names = history.regions();
         return switch (question) {
             case RUNS -> String.join(" ", names.stream().map(history::running).toList());
@@ -129,7 +129,7 @@ final class ScriptOperator {
                 String.join(
                         " ",
                         names.stream()
-                                .map(region -> String.valueOf(history.healthyCount(region, asked)))
+                                .map(region -> String.valueOf(history.healthyCount(region, requested)))
                                 .toList());
             case CHILDREN ->
                 String.join(
@@ -137,18 +137,18 @@ final class ScriptOperator {
                         names.stream()
                                 .map(region -> String.valueOf(history.childCount(region)))
                                 .toList());
-            case ORDER -> String.join(" ", history.order(asked));
-            case MOST -> String.valueOf(history.mostRunning(asked));
-            default -> String.valueOf(regions.registrationRequests(rolloutId(asked)));
+            case ORDER -> String.join(" ", history.order(requested));
+            case MOST -> String.valueOf(history.mostRunning(requested));
+            default -> String.valueOf(regions.registrationRequests(rolloutId(requested)));
         };
     }
 
-    private String rolloutId(long asked) {
+    private String rolloutId(long requested) {
         for (String region : history.regions()) {
             StateView view = history.view(region);
-            for (Deployment one : view == null ? List.<Deployment>of() : view.deploymentsOfJob(ScriptJob.KEY)) {
-                RolloutMembership membership = one.membership();
-                if (membership != null && one.version().jobVersion() == asked) {
+            for (Deployment deployment : view == null ? List.<Deployment>of() : view.deploymentsOfJob(ScriptJob.KEY)) {
+                RolloutMembership membership = deployment.membership();
+                if (membership != null && deployment.version().jobVersion() == requested) {
                     return membership.rolloutId();
                 }
             }
@@ -157,18 +157,18 @@ final class ScriptOperator {
     }
 
     private String submit(ScriptStep step) throws OperatingFault {
-        TreeMap<String, String> settings = new TreeMap<>(usual);
+        TreeMap<String, String> settings = new TreeMap<>(defaults);
         settings.putAll(step.settings());
         String at = settings.remove("at");
         boolean isPlanned = settings.remove("planned") != null;
         Job submission = job.submission(step.operand(0), settings);
         if (isPlanned) {
-            return submitted(ask(
+            return submitted(request(
                     regions.reachable(),
                     requestId ->
                             new GatewayMessage.SubmitRollout(requestId, submission, planned, false, regions.wallMs())));
         }
-        return submitted(ask(at == null ? regions.reachable() : at, submitting(submission)));
+        return submitted(request(at == null ? regions.reachable() : at, submitting(submission)));
     }
 
     /** Remembers the check index of the job in each region, as a plan over all regions shows them. */
@@ -187,12 +187,12 @@ final class ScriptOperator {
     /** Two submissions at once; one of them may be refused. */
     private String race(ScriptStep step) throws OperatingFault {
         CompletableFuture<Answer> first =
-                regions.request(step.operand(1), submitting(job.submission(step.operand(0), usual)));
+                regions.request(step.operand(1), submitting(job.submission(step.operand(0), defaults)));
         CompletableFuture<Answer> second =
-                regions.request(step.operand(3), submitting(job.submission(step.operand(2), usual)));
-        String one = submitted(first.join());
-        String other = submitted(second.join());
-        return one.isEmpty() || other.isEmpty() ? "" : one;
+                regions.request(step.operand(3), submitting(job.submission(step.operand(2), defaults)));
+        String left = submitted(first.join());
+        String right = submitted(second.join());
+        return left.isEmpty() || right.isEmpty() ? "" : left;
     }
 
     private @Nullable Job newest() {
@@ -205,8 +205,8 @@ final class ScriptOperator {
     private @Nullable Job earlier(String release) {
         StateView view = history.view(regions.reachable());
         Job found = null;
-        for (JobVersion one : view == null ? List.<JobVersion>of() : view.jobVersions(ScriptJob.KEY)) {
-            found = one.spec().name().equals(release) ? one.spec() : found;
+        for (JobVersion version : view == null ? List.<JobVersion>of() : view.jobVersions(ScriptJob.KEY)) {
+            found = version.spec().name().equals(release) ? version.spec() : found;
         }
         return found;
     }
@@ -216,7 +216,7 @@ final class ScriptOperator {
         Job submission = copy == null ? null : Interpolation.submissionOf(copy);
         return submission == null
                 ? "refused: region " + regions.reachable() + " does not keep this release"
-                : submitted(ask(
+                : submitted(request(
                         regions.reachable(),
                         requestId -> new GatewayMessage.SubmitRollout(
                                 requestId, submission, Collections.emptySortedMap(), true, regions.wallMs())));
@@ -227,24 +227,24 @@ final class ScriptOperator {
         if (!region.isEmpty()) {
             arguments.put("region", region);
         }
-        return outcome(ask(
+        return outcome(request(
                 regions.reachable(),
                 requestId -> new GatewayMessage.CommandRollout(requestId, ScriptJob.KEY, verb, arguments)));
     }
 
     private String steer(String region, RolloutVerb verb) throws OperatingFault {
-        return outcome(ask(region, requestId -> new GatewayMessage.Steer(requestId, ScriptJob.KEY, verb)));
+        return outcome(request(region, requestId -> new GatewayMessage.Steer(requestId, ScriptJob.KEY, verb)));
     }
 
     private String propose(String region, Command command) throws OperatingFault {
-        return outcome(ask(region, requestId -> new GatewayMessage.Propose(requestId, command)));
+        return outcome(request(region, requestId -> new GatewayMessage.Propose(requestId, command)));
     }
 
     private String stop(List<String> stopped) throws OperatingFault {
         String refusal = "";
         for (String region : stopped) {
-            String one = propose(region, new Command.StopJob(ScriptJob.KEY));
-            refusal = refusal.isEmpty() ? one : refusal;
+            String result = propose(region, new Command.StopJob(ScriptJob.KEY));
+            refusal = refusal.isEmpty() ? result : refusal;
         }
         return refusal;
     }
@@ -262,36 +262,36 @@ final class ScriptOperator {
                 : propose(region, new Command.DrainNodes(List.of(live.get(0).nodeId()), DrainSpec.atOnce()));
     }
 
-    /** Asks again while no server leads, or if a leader was lost meanwhile: every request may be repeated. */
-    private Answer ask(String region, LongFunction<Ask> ask) throws OperatingFault {
-        Answer answer = regions.request(region, ask).join();
-        for (int i = 1; i < ATTEMPTS && isOpen(answer); i++) {
-            answer = regions.request(region, ask).join();
+    /** Repeats the request while no server leads, or if a leader was lost meanwhile: every request may be repeated. */
+    private Answer request(String region, LongFunction<Ask> request) throws OperatingFault {
+        Answer response = regions.request(region, request).join();
+        for (int i = 1; i < ATTEMPTS && isOpen(response); i++) {
+            response = regions.request(region, request).join();
         }
-        return answer;
+        return response;
     }
 
-    private static boolean isOpen(Answer answer) {
-        return answer instanceof GatewayMessage.Busy || answer instanceof GatewayMessage.Unknown;
+    private static boolean isOpen(Answer response) {
+        return response instanceof GatewayMessage.Busy || response instanceof GatewayMessage.Unknown;
     }
 
-    private String submitted(Answer answer) {
-        if (answer instanceof GatewayMessage.Accepted accepted) {
+    private String submitted(Answer response) {
+        if (response instanceof GatewayMessage.Accepted accepted) {
             version = Math.max(version, accepted.version());
         }
-        return outcome(answer);
+        return outcome(response);
     }
 
-    private static String outcome(Answer answer) {
-        if (answer instanceof GatewayMessage.Accepted) {
+    private static String outcome(Answer response) {
+        if (response instanceof GatewayMessage.Accepted) {
             return "";
         }
-        if (answer instanceof GatewayMessage.Rollout rollout) {
+        if (response instanceof GatewayMessage.Rollout rollout) {
             return rollout.problem().isEmpty() ? "" : "refused: " + rollout.problem();
         }
-        if (answer instanceof GatewayMessage.Refused refused) {
+        if (response instanceof GatewayMessage.Refused refused) {
             return "refused: " + refused.sentence();
         }
-        return answer instanceof GatewayMessage.Unknown unknown ? "unknown: " + unknown.sentence() : "busy";
+        return response instanceof GatewayMessage.Unknown unknown ? "unknown: " + unknown.sentence() : "busy";
     }
 }

@@ -70,8 +70,8 @@ public final class ScriptReader {
                 reader.steps);
     }
 
-    private OperatingFault fault(String sentence) {
-        return new OperatingFault(file + ", line " + line + ": " + sentence);
+    private OperatingFault fault(String message) {
+        return new OperatingFault(file + ", line " + line + ": " + message);
     }
 
     private void read(String text) throws OperatingFault {
@@ -150,8 +150,7 @@ public final class ScriptReader {
             int equals = word.indexOf('=');
             String name = equals < 0 ? word : word.substring(0, equals);
             boolean isName = !name.isEmpty()
-                    && name.chars()
-                            .allMatch(one -> one == '-' || (one >= '0' && one <= '9') || (one >= 'a' && one <= 'z'));
+                    && name.chars().allMatch(c -> c == '-' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'));
             if (!isName || counts.containsKey(name)) {
                 throw fault("'" + name + "' cannot be a region: use each name once, with small letters, digits and -");
             }
@@ -162,7 +161,7 @@ public final class ScriptReader {
 
     private ScriptStep step(String left, String name, List<String> rest, @Nullable String right) throws OperatingFault {
         ScriptVerb verb = Arrays.stream(ScriptVerb.values())
-                .filter(one -> one.text().equals(name))
+                .filter(scriptVerb -> scriptVerb.text().equals(name))
                 .findFirst()
                 .orElseThrow(() -> fault("there is no step '" + name + "'; there are "
                         + Arrays.stream(ScriptVerb.values())
@@ -178,7 +177,7 @@ public final class ScriptReader {
         check(verb, operands, settings);
         List<String> expected = new ArrayList<>();
         if (right != null) {
-            parts(right, ALTERNATIVE).forEach(one -> expected.add(String.join(" ", words(one))));
+            parts(right, ALTERNATIVE).forEach(alternative -> expected.add(String.join(" ", words(alternative))));
         }
         return new ScriptStep(line, left, verb, List.copyOf(operands), settings, List.copyOf(expected));
     }
@@ -262,8 +261,7 @@ public final class ScriptReader {
     }
 
     private int number(String name, String text, int from, int to) throws OperatingFault {
-        boolean isNumber =
-                !text.isEmpty() && text.length() < 10 && text.chars().allMatch(one -> one >= '0' && one <= '9');
+        boolean isNumber = !text.isEmpty() && text.length() < 10 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         int value = isNumber ? Integer.parseInt(text) : -1;
         if (value < from || value > to) {
             throw fault(name + " must be a number from " + from + " to " + to + ", not '" + text + "'");

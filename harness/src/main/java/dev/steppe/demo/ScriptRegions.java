@@ -37,7 +37,7 @@ import org.agrona.concurrent.EpochClock;
  * The regions of a script, with real servers, and the faults that they meet. Owned by the thread that runs the script.
  */
 final class ScriptRegions implements AutoCloseable {
-    private static final long PATIENCE_MS = 120_000;
+    private static final long TIMEOUT_MS = 120_000;
     private static final long HEARTBEAT_MS = 20_000;
     private static final long LEADER_POLL_NS = 10_000_000;
     private static final int LEADER_POLLS = 3_000;
@@ -77,7 +77,7 @@ final class ScriptRegions implements AutoCloseable {
         relay = AgentHost.start("paths", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), List.of(paths));
         List<Agent> agents = new ArrayList<>();
         for (String region : script.regions()) {
-            GatewayClient client = federation.client(region, "machines-" + region, PATIENCE_MS);
+            GatewayClient client = federation.client(region, "machines-" + region, TIMEOUT_MS);
             ScriptedHealth own = new ScriptedHealth(
                     client, nodes(region), world.clock(), version -> history.release(region, version));
             health.put(region, own);
@@ -122,10 +122,10 @@ final class ScriptRegions implements AutoCloseable {
     }
 
     /** Sends a request to the leader of {@code region}. */
-    CompletableFuture<Answer> request(String region, LongFunction<Ask> ask) throws OperatingFault {
+    CompletableFuture<Answer> request(String region, LongFunction<Ask> request) throws OperatingFault {
         for (RegionServer server : federation.servers(region)) {
             if (server.isRunning()) {
-                return server.request(ask);
+                return server.request(request);
             }
         }
         throw new OperatingFault("region " + region + " is down and answers nothing: bring it up first");

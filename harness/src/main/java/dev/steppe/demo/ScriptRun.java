@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * difference. Owned by the calling thread.
  */
 public final class ScriptRun {
-    private static final long PATIENCE_MS = 10_000;
+    private static final long TIMEOUT_MS = 10_000;
     private static final long POLL_NS = 2_000_000;
     private static final long TICK_MIN_MS = 100;
     private static final long TICK_MS = 5_000;
@@ -51,7 +51,7 @@ public final class ScriptRun {
         this.history = new RolloutHistory(ScriptJob.KEY, script.regions());
     }
 
-    /** The first difference between expected and actual output, in a sentence; empty if there is none. */
+    /** The first difference between expected and actual output, in a message; empty if there is none. */
     public Optional<String> run() throws OperatingFault {
         TreeMap<String, String> watcher = new TreeMap<>();
         watcher.put("tickMs", String.valueOf(Math.max(TICK_MIN_MS, watcherMs("tick", TICK_MS))));
@@ -76,8 +76,8 @@ public final class ScriptRun {
         }
     }
 
-    private long watcherMs(String name, long usualMs) {
-        return ScriptJob.scaledMs(script.watcher().getOrDefault(name, usualMs), speed);
+    private long watcherMs(String name, long defaultMs) {
+        return ScriptJob.scaledMs(script.watcher().getOrDefault(name, defaultMs), speed);
     }
 
     private String difference(ScriptStep step, String output) {
@@ -108,9 +108,9 @@ public final class ScriptRun {
             return refusal;
         }
         if (step.verb().isQuestion()) {
-            Supplier<String> answer = () -> operator.answer(step.verb(), version);
-            isReached(regions, () -> step.accepts(answer.get()));
-            return answer.get();
+            Supplier<String> response = () -> operator.response(step.verb(), version);
+            isReached(regions, () -> step.accepts(response.get()));
+            return response.get();
         }
         return isReached(regions, () -> follow(step))
                 ? String.join(" ", history.lines(version, position).get(0))
@@ -131,9 +131,9 @@ public final class ScriptRun {
 
     /** Waits for {@code condition}; false if it does not hold although nothing has moved for a long time. */
     private boolean isReached(ScriptRegions regions, BooleanSupplier condition) throws OperatingFault {
-        long patienceMs = PATIENCE_MS + watcherMs("stall", STALL_MS);
+        long timeoutMs = TIMEOUT_MS + watcherMs("stall", STALL_MS);
         RolloutDeadline deadline = new RolloutDeadline(
-                patienceMs, history.changeCount(), world.clock().nanoTime());
+                timeoutMs, history.changeCount(), world.clock().nanoTime());
         while (!condition.getAsBoolean()) {
             if (!regions.isRunning()) {
                 throw new OperatingFault("the simulated machines stopped: run the script again");

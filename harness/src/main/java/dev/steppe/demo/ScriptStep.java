@@ -34,8 +34,8 @@ record ScriptStep(
     /** Whether {@code output} is right: equal to an expected one, or its continuation where that ends with dots. */
     boolean accepts(String output) {
         return expected.stream()
-                .anyMatch(one -> one.endsWith(ANYTHING)
-                        ? output.startsWith(one.substring(0, one.length() - ANYTHING.length()))
-                        : one.equals(output));
+                .anyMatch(alternative -> alternative.endsWith(ANYTHING)
+                        ? output.startsWith(alternative.substring(0, alternative.length() - ANYTHING.length()))
+                        : alternative.equals(output));
     }
 }

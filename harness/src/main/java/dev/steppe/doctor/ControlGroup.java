@@ -58,8 +58,8 @@ record ControlGroup(double cores, long memoryMb, long throttledCount, boolean is
         return groups;
     }
 
-    private static double tighter(double one, double other) {
-        return one == 0 ? other : other == 0 ? one : Math.min(one, other);
+    private static double tighter(double left, double right) {
+        return left == 0 ? right : right == 0 ? left : Math.min(left, right);
     }
 
     /** Of {@code QUOTA PERIOD}, where the quota may be {@code max}. */

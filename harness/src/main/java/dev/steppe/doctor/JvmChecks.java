@@ -40,8 +40,8 @@ final class JvmChecks {
         String value = flags.isEmpty() ? "none" : String.join(" ", flags);
         for (String flag : flags) {
             for (Map.Entry<String, String> slow : SLOW_FLAGS.entrySet()) {
-                boolean isUsual = flag.equals("-XX:TieredStopAtLevel=4");
-                if (flag.startsWith(slow.getKey()) && !isUsual) {
+                boolean isDefault = flag.equals("-XX:TieredStopAtLevel=4");
+                if (flag.startsWith(slow.getKey()) && !isDefault) {
                     return new Check(
                             "flags",
                             value,

@@ -43,7 +43,7 @@ public record MachineFiles(Path root) {
     List<String> names(String directory, String prefix) {
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> found = Files.newDirectoryStream(root.resolve(directory), prefix + "*")) {
-            found.forEach(one -> names.add(String.valueOf(one.getFileName())));
+            found.forEach(path -> names.add(String.valueOf(path.getFileName())));
         } catch (IOException | RuntimeException absent) {
             return List.of();
         }

@@ -57,7 +57,7 @@ public record ArrivalTrace(List<Arrival> arrivals) {
         arrivals.sort(Comparator.comparingLong(Arrival::offsetNs));
         long firstNs = arrivals.get(0).offsetNs();
         return new ArrivalTrace(arrivals.stream()
-                .map(one -> new Arrival(one.offsetNs() - firstNs, one.count()))
+                .map(arrival -> new Arrival(arrival.offsetNs() - firstNs, arrival.count()))
                 .toList());
     }
 

@@ -14,7 +14,7 @@ import java.util.Set;
  * The final state of a load run, recomputed from its allocations alone, independently of the engine's own totals.
  *
  * @param placedCount live allocations of the measured jobs
- * @param violations one sentence each
+ * @param violations one message each
  */
 record FinalState(long placedCount, List<String> violations) {
     /** Checks every node of {@code view} and counts the allocations of jobs whose ids begin with {@code jobPrefix}. */
@@ -26,10 +26,10 @@ record FinalState(long placedCount, List<String> violations) {
             List<Allocation> live = view.liveAllocationsOn(ordinal);
             checkAmounts(view.nodeAt(ordinal), live, violations);
             checkPorts(view.nodeAt(ordinal), live, violations);
-            for (Allocation one : live) {
-                placedCount += one.slot().job().id().startsWith(jobPrefix) ? 1 : 0;
-                if (!slots.add(one.slot())) {
-                    violations.add(one.slot().name() + " runs twice");
+            for (Allocation allocation : live) {
+                placedCount += allocation.slot().job().id().startsWith(jobPrefix) ? 1 : 0;
+                if (!slots.add(allocation.slot())) {
+                    violations.add(allocation.slot().name() + " runs twice");
                 }
             }
         }
@@ -40,10 +40,10 @@ record FinalState(long placedCount, List<String> violations) {
         long cpuMhz = 0;
         long memoryMb = 0;
         long diskMb = 0;
-        for (Allocation one : live) {
-            cpuMhz += one.resources().cpuMhz();
-            memoryMb += one.resources().memoryMb();
-            diskMb += one.resources().diskMb();
+        for (Allocation allocation : live) {
+            cpuMhz += allocation.resources().cpuMhz();
+            memoryMb += allocation.resources().memoryMb();
+            diskMb += allocation.resources().diskMb();
         }
         Resources capacity = node.node().capacity();
         if (cpuMhz > capacity.cpuMhz() || memoryMb > capacity.memoryMb() || diskMb > capacity.diskMb()) {
@@ -54,8 +54,8 @@ record FinalState(long placedCount, List<String> violations) {
 
     private static void checkPorts(NodeRow node, List<Allocation> live, List<String> violations) {
         Set<String> taken = new HashSet<>();
-        for (Allocation one : live) {
-            for (Held.Port port : one.held().ports()) {
+        for (Allocation allocation : live) {
+            for (Held.Port port : allocation.held().ports()) {
                 if (!port.shared() && !taken.add(port.address() + " " + port.number())) {
                     violations.add("node " + node.node().id() + " gave port " + port.number() + " twice");
                 }

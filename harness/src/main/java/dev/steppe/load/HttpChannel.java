@@ -68,12 +68,12 @@ final class HttpChannel implements SubmissionChannel, AutoCloseable {
     }
 
     @Override
-    public void send(Submission submission, Consumer<String> answered) {
+    public void send(Submission submission, Consumer<String> onResponse) {
         senders.execute(() -> {
             try {
-                answered.accept(exchange(submission));
+                onResponse.accept(exchange(submission));
             } catch (IOException | OperatingFault fault) {
-                answered.accept(fault.toString());
+                onResponse.accept(fault.toString());
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
             }

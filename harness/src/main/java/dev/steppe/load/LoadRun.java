@@ -34,7 +34,7 @@ final class LoadRun {
         shownNs = startNs;
     }
 
-    /** Runs the test; a fault says in one sentence which step did not complete. */
+    /** Runs the test; a fault names the step that did not complete. */
     LoadReport run() throws OperatingFault {
         try (LoadRounds rounds = LoadRounds.open(options, world, recorder, this::onPoll)) {
             return measure(rounds, rounds.region());

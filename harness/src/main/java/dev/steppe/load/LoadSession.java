@@ -58,7 +58,7 @@ public final class LoadSession {
         step = "";
     }
 
-    /** Runs one test; a fault says in one sentence which step did not complete. */
+    /** Runs one test; a fault names the step that did not complete. */
     public LoadReport run(LoadOptions options) throws OperatingFault {
         return new LoadRun(options, world, this).run();
     }

@@ -8,17 +8,17 @@ import java.util.function.LongFunction;
 /** Sends requests in the servers' own protocol. Owned by the thread that runs its client. */
 record ProtocolChannel(GatewayClient client) implements SubmissionChannel {
     @Override
-    public void send(Submission submission, Consumer<String> answered) {
-        send(submission::ask, answered);
+    public void send(Submission submission, Consumer<String> onResponse) {
+        send(submission::request, onResponse);
     }
 
     /** The same for any request that may be repeated. */
-    void send(LongFunction<GatewayMessage.Ask> request, Consumer<String> answered) {
-        client.ask(request, answer -> {
-            if (answer instanceof GatewayMessage.Unknown || answer instanceof GatewayMessage.Busy) {
-                send(request, answered);
+    void send(LongFunction<GatewayMessage.Ask> request, Consumer<String> onResponse) {
+        client.request(request, response -> {
+            if (response instanceof GatewayMessage.Unknown || response instanceof GatewayMessage.Busy) {
+                send(request, onResponse);
             } else {
-                answered.accept(answer instanceof GatewayMessage.Accepted ? "" : answer.toString());
+                onResponse.accept(response instanceof GatewayMessage.Accepted ? "" : response.toString());
             }
         });
     }

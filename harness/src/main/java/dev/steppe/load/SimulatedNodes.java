@@ -70,10 +70,10 @@ final class SimulatedNodes {
     }
 
     private void register(List<Node> group) {
-        client.ask(requestId -> new GatewayMessage.Propose(requestId, new RegisterNodes(group)), answer -> {
-            if (answer instanceof GatewayMessage.Accepted) {
+        client.request(requestId -> new GatewayMessage.Propose(requestId, new RegisterNodes(group)), response -> {
+            if (response instanceof GatewayMessage.Accepted) {
                 missingCount.decrementAndGet();
-            } else if (answer instanceof GatewayMessage.Refused refused) {
+            } else if (response instanceof GatewayMessage.Refused refused) {
                 throw new IllegalStateException("machines cannot register: " + refused.sentence());
             } else {
                 register(group); // Registration is idempotent.

@@ -41,7 +41,7 @@ final class StageRecorder implements ServerWatch {
     private volatile int leaderId = 1;
 
     /** When one member wrote, committed and applied its newest entries. */
-    private record MemberTimes(EntryTimes written, EntryTimes committed, EntryTimes applied) {}
+    private record MemberTimes(StageTimes written, StageTimes committed, StageTimes applied) {}
 
     /** The measurements since the last {@link #begin}. */
     private static final class Tally {
@@ -66,7 +66,7 @@ final class StageRecorder implements ServerWatch {
     StageRecorder(int memberCount, NanoClock clock) {
         this.clock = clock;
         for (int i = 0; i < memberCount; i++) {
-            members.add(new MemberTimes(new EntryTimes(), new EntryTimes(), new EntryTimes()));
+            members.add(new MemberTimes(new StageTimes(), new StageTimes(), new StageTimes()));
         }
     }
 
@@ -118,14 +118,14 @@ final class StageRecorder implements ServerWatch {
     }
 
     @Override
-    public void answered(JobKey job, PlanAnswer answer) {
+    public void answered(JobKey job, PlanAnswer response) {
         Tally now = tally;
         now.planCount.incrementAndGet();
-        if (answer instanceof PlanAnswer.Committed committed) {
+        if (response instanceof PlanAnswer.Committed committed) {
             committed(now, job, committed.index(), committed.placedCount());
         } else {
             now.rejectedCount.incrementAndGet();
-            if (answer instanceof PlanAnswer.Partial partial) {
+            if (response instanceof PlanAnswer.Partial partial) {
                 committed(now, job, partial.index(), partial.placedCount());
             }
         }
@@ -150,7 +150,7 @@ final class StageRecorder implements ServerWatch {
                 now.placedJobCount.incrementAndGet();
             }
         }
-        now.lastAppliedNs.accumulateAndGet(appliedNs, (one, other) -> other - one > 0 || one == 0 ? other : one);
+        now.lastAppliedNs.accumulateAndGet(appliedNs, (left, right) -> right - left > 0 || left == 0 ? right : left);
         now.placedCount.addAndGet(placedCount);
     }
 

@@ -21,7 +21,7 @@ sealed interface Submission {
     int count();
 
     /** The request in the servers' own protocol. Like the other form, it may be repeated. */
-    GatewayMessage.Ask ask(long requestId);
+    GatewayMessage.Ask request(long requestId);
 
     /** Path and query of the request to the HTTP API. */
     String path();
@@ -42,7 +42,7 @@ sealed interface Submission {
         }
 
         @Override
-        public GatewayMessage.Ask ask(long requestId) {
+        public GatewayMessage.Ask request(long requestId) {
             return new GatewayMessage.Submit(requestId, job, Command.ANY_INDEX, 0);
         }
 
@@ -72,7 +72,7 @@ sealed interface Submission {
         }
 
         @Override
-        public GatewayMessage.Ask ask(long requestId) {
+        public GatewayMessage.Ask request(long requestId) {
             return new GatewayMessage.Propose(requestId, command());
         }
 

@@ -7,7 +7,7 @@ interface SubmissionChannel {
     /**
      * Sends {@code submission}, and again while the servers are busy. Called on the thread of the clients.
      *
-     * @param answered called once, on any thread, with the reason of a refusal; empty if it was accepted
+     * @param onResponse called once, on any thread, with the reason of a refusal; empty if it was accepted
      */
-    void send(Submission submission, Consumer<String> answered);
+    void send(Submission submission, Consumer<String> onResponse);
 }

@@ -2,8 +2,8 @@
  * How many placements per second does a region make, and where is the time spent? What does one job, dispatch or report
  * cost its leader?
  *
- * <p>Starts real servers, logs and links in one process, submits jobs at their intended times, however late the answers
- * are, and returns a {@link dev.steppe.load.LoadReport}. Owned by the calling thread.
+ * <p>Starts real servers, logs and links in one process, submits jobs at their intended times, however late the
+ * responses are, and returns a {@link dev.steppe.load.LoadReport}. Owned by the calling thread.
  *
  * <p>Not here: generated nodes and jobs ({@code workload}), starting servers ({@code cluster}), options and output
  * ({@code cli}).

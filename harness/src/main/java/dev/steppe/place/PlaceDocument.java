@@ -12,9 +12,9 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
-import dev.steppe.place.PlaceAnswer.Noted;
-import dev.steppe.place.PlaceAnswer.Placement;
-import dev.steppe.place.PlaceAnswer.Stopped;
+import dev.steppe.place.PlaceResult.Noted;
+import dev.steppe.place.PlaceResult.Placement;
+import dev.steppe.place.PlaceResult.Stopped;
 import dev.steppe.place.world.World;
 import dev.steppe.place.world.WorldIds;
 import dev.steppe.planner.NodeVerdict;
@@ -24,49 +24,49 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The answer as a JSON document; see {@code engine/docs/measure/place.md}. Empty members are included. */
+/** The result as a JSON document; see {@code engine/docs/measure/place.md}. Empty fields are included. */
 public final class PlaceDocument {
     private static final double MILLIONTHS = 1_000_000.0;
 
     private final World world;
     private final WorldIds ids;
-    private final PlaceAnswer answer;
+    private final PlaceResult result;
 
     /** Uses the names in {@code world}. */
-    public PlaceDocument(World world, PlaceAnswer answer) {
+    public PlaceDocument(World world, PlaceResult result) {
         this.world = world;
-        this.answer = answer;
+        this.result = result;
         ids = world.ids();
     }
 
     public String text() {
         ObjectNode root = Jackson.MAPPER.createObjectNode();
         root.put("schema", "steppe/place/v1");
-        root.put("status", words(answer.status()));
+        root.put("status", words(result.status()));
         ObjectNode queued = root.putObject("queued");
-        answer.queued().forEach(queued::put);
+        result.queued().forEach(queued::put);
         ObjectNode updates = root.putObject("desiredUpdates");
-        answer.desiredUpdates().forEach((group, tally) -> counts(updates.putObject(group), group, tally));
+        result.desiredUpdates().forEach((group, tally) -> counts(updates.putObject(group), group, tally));
         placements(root.putArray("placements"));
         ArrayNode annotated = root.putArray("annotated");
-        answer.annotated()
+        result.annotated()
                 .forEach(id -> annotated
                         .addObject()
                         .put("id", ids.text(id))
                         .put("lastReschedule", lastReschedule(History.Last.FOUND_NO_NODE)));
         stops(root.putArray("stops"));
-        named(root.putArray("inPlace"), answer.inPlace(), true);
-        noted(root.putArray("disconnects"), answer.disconnects());
-        named(root.putArray("reconnects"), answer.reconnects(), false);
-        noted(root.putArray("attributeUpdates"), answer.attributeUpdates());
+        named(root.putArray("inPlace"), result.inPlace(), true);
+        noted(root.putArray("disconnects"), result.disconnects());
+        named(root.putArray("reconnects"), result.reconnects(), false);
+        noted(root.putArray("attributeUpdates"), result.attributeUpdates());
         FailureDocument details = new FailureDocument(world);
-        if (answer.deployment() == null) {
+        if (result.deployment() == null) {
             root.putNull("deployment");
         } else {
-            details.deployment(root.putObject("deployment"), answer.deployment());
+            details.deployment(root.putObject("deployment"), result.deployment());
         }
         ArrayNode deploymentUpdates = root.putArray("deploymentUpdates");
-        for (Deployment update : answer.deploymentUpdates()) {
+        for (Deployment update : result.deploymentUpdates()) {
             deploymentUpdates
                     .addObject()
                     .put("id", ids.deploymentText(update.id()))
@@ -75,10 +75,10 @@ public final class PlaceDocument {
         }
         evaluations(root.putArray("newEvaluations"));
         ObjectNode failures = root.putObject("failedGroups");
-        answer.failures().forEach(failure -> details.failure(failures.putObject(failure.group()), failure));
+        result.failures().forEach(failure -> details.failure(failures.putObject(failure.group()), failure));
         explained(root.putObject("explain"));
         ObjectNode remedies = root.putObject("remedies");
-        answer.remedies().forEach((group, remedy) -> remedies.put(group, remedy.message()));
+        result.remedies().forEach((group, remedy) -> remedies.put(group, remedy.message()));
         try {
             return Jackson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException fault) {
@@ -99,7 +99,7 @@ public final class PlaceDocument {
         node.put("InPlaceUpdate", tally.inPlace());
         node.put("DestructiveUpdate", tally.destructive());
         node.put("Canary", tally.canary());
-        node.put("Preemptions", answer.preemptions().getOrDefault(group, 0));
+        node.put("Preemptions", result.preemptions().getOrDefault(group, 0));
         node.put("Disconnect", tally.disconnect());
         node.put("Reconnect", tally.reconnect());
         node.put("RescheduleNow", tally.rescheduleNow());
@@ -107,7 +107,7 @@ public final class PlaceDocument {
     }
 
     private void placements(ArrayNode list) {
-        for (Placement placement : answer.placements()) {
+        for (Placement placement : result.placements()) {
             Allocation row = placement.row();
             ObjectNode node = list.addObject();
             node.put("name", placement.name());
@@ -160,7 +160,7 @@ public final class PlaceDocument {
     }
 
     private void stops(ArrayNode list) {
-        for (Stopped stopped : answer.stops()) {
+        for (Stopped stopped : result.stops()) {
             AllocationId id = stopped.row().id();
             Plan.StopReason reason = stopped.reason();
             list.addObject()
@@ -187,7 +187,7 @@ public final class PlaceDocument {
     }
 
     private void evaluations(ArrayNode list) {
-        for (Evaluation row : answer.evaluations()) {
+        for (Evaluation row : result.evaluations()) {
             ObjectNode node = list.addObject();
             node.put("ref", ref(list.size()));
             node.put("jobId", row.job().id());
@@ -206,15 +206,15 @@ public final class PlaceDocument {
     }
 
     private void explained(ObjectNode node) {
-        for (Map.Entry<String, List<NodeVerdict>> group : answer.nodes().entrySet()) {
+        for (Map.Entry<String, List<NodeVerdict>> group : result.nodes().entrySet()) {
             ArrayNode list = node.putArray(group.getKey());
-            for (NodeVerdict one : group.getValue()) {
+            for (NodeVerdict verdict : group.getValue()) {
                 ArrayNode reasons = list.addObject()
-                        .put("nodeId", one.nodeId())
-                        .put("verdict", words(one.kind()))
-                        .put("reason", one.reason())
+                        .put("nodeId", verdict.nodeId())
+                        .put("verdict", words(verdict.kind()))
+                        .put("reason", verdict.reason())
                         .putArray("reasons");
-                one.reasons().forEach(reasons::add);
+                verdict.reasons().forEach(reasons::add);
             }
         }
     }

@@ -5,9 +5,9 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.rollout.Deployment;
-import dev.steppe.place.PlaceAnswer.Noted;
-import dev.steppe.place.PlaceAnswer.Placement;
-import dev.steppe.place.PlaceAnswer.Stopped;
+import dev.steppe.place.PlaceResult.Noted;
+import dev.steppe.place.PlaceResult.Placement;
+import dev.steppe.place.PlaceResult.Stopped;
 import dev.steppe.place.world.World;
 import dev.steppe.planner.NodeVerdict;
 import dev.steppe.planner.Remedy;
@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The answer as text: first what would happen, then why the remaining allocations found no node. */
+/** The result as text: first what would happen, then why the remaining allocations found no node. */
 public final class PlaceScreen {
     private static final int MILLIONTHS = 1_000_000;
 
@@ -33,29 +33,29 @@ public final class PlaceScreen {
     }
 
     /** Prints the answer about {@code world}. */
-    public void print(World world, PlaceAnswer answer) {
-        Evaluation asked = world.evaluation();
-        out.println("Job " + asked.job().id() + ", " + asked.trigger().text() + ": "
-                + answer.status().name().toLowerCase(Locale.ROOT) + ". "
-                + answer.placements().size()
-                + " placed, " + answer.stops().size() + " stopped, "
-                + answer.inPlace().size() + " updated in place.");
-        placements(world, answer.placements());
-        stops(world, answer.stops());
-        disconnects(world, answer.disconnects());
-        deployment(answer);
-        for (GroupFailure failure : answer.failures()) {
-            failure(failure, answer.remedies().get(failure.group()));
+    public void print(World world, PlaceResult result) {
+        Evaluation requested = world.evaluation();
+        out.println("Job " + requested.job().id() + ", " + requested.trigger().text() + ": "
+                + result.status().name().toLowerCase(Locale.ROOT) + ". "
+                + result.placements().size()
+                + " placed, " + result.stops().size() + " stopped, "
+                + result.inPlace().size() + " updated in place.");
+        placements(world, result.placements());
+        stops(world, result.stops());
+        disconnects(world, result.disconnects());
+        deployment(result);
+        for (GroupFailure failure : result.failures()) {
+            failure(failure, result.remedies().get(failure.group()));
         }
-        if (!answer.evaluations().isEmpty()) {
+        if (!result.evaluations().isEmpty()) {
             out.println();
-            for (Evaluation row : answer.evaluations()) {
+            for (Evaluation row : result.evaluations()) {
                 String when = row.waitUntilMs() == 0 ? "" : " at " + Times.text(row.waitUntilMs());
                 out.println("Then job " + row.job().id() + " is asked again" + when + " ("
                         + row.trigger().text() + ", " + row.status().name().toLowerCase(Locale.ROOT) + ").");
             }
         }
-        answer.nodes().forEach(this::nodes);
+        result.nodes().forEach(this::nodes);
     }
 
     private void placements(World world, List<Placement> placements) {
@@ -103,8 +103,8 @@ public final class PlaceScreen {
         table(List.of("WAITED FOR", "ALLOCATION", "BECAUSE"), rows);
     }
 
-    private void deployment(PlaceAnswer answer) {
-        Deployment deployment = answer.deployment();
+    private void deployment(PlaceResult result) {
+        Deployment deployment = result.deployment();
         if (deployment != null) {
             List<List<String>> rows = new ArrayList<>();
             for (Deployment.GroupState group : deployment.groups()) {
@@ -115,7 +115,7 @@ public final class PlaceScreen {
             }
             table(List.of("DEPLOYMENT OF", "TO BRING UP", "CANARIES"), rows);
         }
-        for (Deployment update : answer.deploymentUpdates()) {
+        for (Deployment update : result.deploymentUpdates()) {
             out.println();
             out.println("A deployment becomes " + update.status().name().toLowerCase(Locale.ROOT)
                     + (update.description().isEmpty() ? "" : ": " + update.description()) + ".");

@@ -74,11 +74,11 @@ final class ScratchRegion {
 
     /** Commits the plan. An operating fault if some of its rows do not hold. */
     void commit(Plan plan) throws OperatingFault {
-        PlanAnswer answer = new PlanCommitter(this::view, TERM).commit(plan, this::write);
+        PlanAnswer response = new PlanCommitter(this::view, TERM).commit(plan, this::write);
         String refusal = "";
-        if (answer instanceof PlanAnswer.Refused refused) {
+        if (response instanceof PlanAnswer.Refused refused) {
             refusal = refused.reason();
-        } else if (answer instanceof PlanAnswer.Partial partial) {
+        } else if (response instanceof PlanAnswer.Partial partial) {
             refusal = partial.reason();
         }
         if (!refusal.isEmpty()) {
@@ -88,8 +88,8 @@ final class ScratchRegion {
     }
 
     /** Replaces the ids of the engine by those of the document. */
-    private String inWordsOfTheWorld(String sentence) {
-        String words = sentence;
+    private String inWordsOfTheWorld(String message) {
+        String words = message;
         for (Allocation row : world.allocations()) {
             words = words.replace(row.id().toString(), world.ids().text(row.id()));
         }

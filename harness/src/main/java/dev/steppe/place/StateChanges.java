@@ -9,9 +9,9 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.MarkKind;
 import dev.steppe.model.rollout.Deployment;
-import dev.steppe.place.PlaceAnswer.Noted;
-import dev.steppe.place.PlaceAnswer.Placement;
-import dev.steppe.place.PlaceAnswer.Stopped;
+import dev.steppe.place.PlaceResult.Noted;
+import dev.steppe.place.PlaceResult.Placement;
+import dev.steppe.place.PlaceResult.Stopped;
 import dev.steppe.planner.Explanation;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -42,9 +42,9 @@ final class StateChanges {
                 .toList();
     }
 
-    PlaceAnswer of(Explanation explanation) {
+    PlaceResult of(Explanation explanation) {
         Evaluation concluded = Objects.requireNonNull(after.evaluation(plan.evalId()));
-        return new PlaceAnswer(
+        return new PlaceResult(
                 concluded.status(),
                 explanation.counts().queued(),
                 explanation.counts().desiredUpdates(),

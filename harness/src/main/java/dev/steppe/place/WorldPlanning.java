@@ -23,7 +23,7 @@ public final class WorldPlanning {
      * What the evaluation changes, with a single plan of any size; {@code explains} adds the verdict of every node. An
      * operating fault if the world contradicts itself, so that a region would refuse the plan.
      */
-    public static PlaceAnswer answer(World world, boolean explains) throws OperatingFault {
+    public static PlaceResult result(World world, boolean explains) throws OperatingFault {
         ScratchRegion region = new ScratchRegion(world);
         StateView before = region.view();
         Evaluation evaluation = region.evaluation();

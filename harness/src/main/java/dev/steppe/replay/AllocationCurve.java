@@ -7,7 +7,7 @@ import java.util.List;
 final class AllocationCurve {
     private final long totalMilli;
     private final List<Double> rows = new ArrayList<>(List.of(0.0));
-    private long askedMilli;
+    private long requestedMilli;
     private long givenMilli;
 
     /** A curve for a resource of {@code totalMilli} thousandths, none of them allocated. */
@@ -17,9 +17,9 @@ final class AllocationCurve {
 
     /** Adds a request and the part of it that was allocated, which may be 0. */
     void count(long wantedMilli, long placedMilli) {
-        askedMilli += wantedMilli;
+        requestedMilli += wantedMilli;
         givenMilli += placedMilli;
-        while (askedMilli * 100 >= totalMilli * rows.size()) {
+        while (requestedMilli * 100 >= totalMilli * rows.size()) {
             rows.add(100.0 * givenMilli / totalMilli);
         }
     }

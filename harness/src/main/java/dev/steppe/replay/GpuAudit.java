@@ -12,12 +12,12 @@ import java.util.TreeMap;
 
 /**
  * Recomputes what every node has allocated, from the trace alone: amounts within capacity, each GPU allocated at most
- * once, and each pod with the GPUs that it asked for. Shares no arithmetic with the engine. Stateless.
+ * once, and each pod with the GPUs that it requested. Shares no arithmetic with the engine. Stateless.
  */
 final class GpuAudit {
     private GpuAudit() {}
 
-    /** One sentence for each violation. */
+    /** One message for each violation. */
     static List<String> violations(StateView view, Map<String, GpuTrace.Pod> podOfJob) {
         List<String> wrong = new ArrayList<>();
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
@@ -25,18 +25,18 @@ final class GpuAudit {
             long cpuMilli = 0;
             long memoryMib = 0;
             SortedMap<String, Integer> givenMilli = new TreeMap<>();
-            for (Allocation one : view.liveAllocationsOn(ordinal)) {
-                GpuTrace.Pod pod = podOfJob.get(one.slot().job().id());
+            for (Allocation allocation : view.liveAllocationsOn(ordinal)) {
+                GpuTrace.Pod pod = podOfJob.get(allocation.slot().job().id());
                 if (pod == null) {
-                    wrong.add("nobody asked for " + one.slot().name() + " on " + node.id());
+                    wrong.add("nobody asked for " + allocation.slot().name() + " on " + node.id());
                     continue;
                 }
                 cpuMilli += pod.cpuMilli();
                 memoryMib += pod.memoryMib();
-                if (!hasItsGpus(one, pod)) {
-                    wrong.add(pod.name() + " has not what it wanted on " + node.id() + ": " + one.held());
+                if (!hasItsGpus(allocation, pod)) {
+                    wrong.add(pod.name() + " has not what it wanted on " + node.id() + ": " + allocation.held());
                 }
-                for (Held.Device device : one.held().devices()) {
+                for (Held.Device device : allocation.held().devices()) {
                     int milli = device.thousandths() == 0 ? GpuTrace.WHOLE : device.thousandths();
                     device.instances()
                             .forEach(gpu -> givenMilli.merge(device.group() + " " + gpu, milli, Integer::sum));
@@ -56,9 +56,9 @@ final class GpuAudit {
         return wrong;
     }
 
-    private static boolean hasItsGpus(Allocation one, GpuTrace.Pod pod) {
+    private static boolean hasItsGpus(Allocation allocation, GpuTrace.Pod pod) {
         long givenMilli = 0;
-        for (Held.Device device : one.held().devices()) {
+        for (Held.Device device : allocation.held().devices()) {
             String model = device.group().substring(device.group().lastIndexOf('/') + 1);
             if (!pod.models().isEmpty() && !pod.models().contains(model)) {
                 return false;

@@ -73,10 +73,10 @@ public final class GpuReplay implements SchedulingLoop.Listener {
 
     private static void registerNodes(RegionLog log, GpuTrace trace, SchedulerConfig.Algorithm policy)
             throws OperatingFault {
-        SchedulerConfig usual = SchedulerConfig.DEFAULT;
+        SchedulerConfig defaults = SchedulerConfig.DEFAULT;
         List<Command> commands = new ArrayList<>();
-        commands.add(
-                new Command.SetSchedulerConfig(new SchedulerConfig(policy, usual.preemption(), false, false, false)));
+        commands.add(new Command.SetSchedulerConfig(
+                new SchedulerConfig(policy, defaults.preemption(), false, false, false)));
         commands.add(new Command.RegisterNodes(
                 trace.machines().stream().map(GpuWorkload::node).toList()));
         for (CommandOutcome outcome : log.write(commands)) {
@@ -119,8 +119,8 @@ public final class GpuReplay implements SchedulingLoop.Listener {
     }
 
     @Override
-    public void answered(Evaluation evaluation, EvaluationRun.Step.Conclude answer) {
-        boolean isPlaced = answer.failures().isEmpty() && answer.status() == Evaluation.Status.COMPLETE;
+    public void answered(Evaluation evaluation, EvaluationRun.Step.Conclude response) {
+        boolean isPlaced = response.failures().isEmpty() && response.status() == Evaluation.Status.COMPLETE;
         placedCount += isPlaced ? 1 : 0;
         outcomes.put(evaluation.job().id(), isPlaced);
         while (countedCount < jobs.size()) {

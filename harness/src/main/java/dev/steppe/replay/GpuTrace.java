@@ -81,8 +81,8 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
                     }
                     return pod(row);
                 });
-        if (machines.stream().allMatch(one -> one.gpuCount() == 0)
-                || pods.stream().allMatch(one -> one.gpuCount() == 0)) {
+        if (machines.stream().allMatch(machine -> machine.gpuCount() == 0)
+                || pods.stream().allMatch(pod -> pod.gpuCount() == 0)) {
             throw new OperatingFault(
                     "no GPUs in " + machineTable + " or " + podTable + ": the replay measures how they are used");
         }

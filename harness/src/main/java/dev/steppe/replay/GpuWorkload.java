@@ -51,13 +51,13 @@ final class GpuWorkload {
 
     /** The job for submission number {@code offer} of the pod. */
     static Job job(GpuTrace.Pod pod, int offer) {
-        List<DeviceAsk> devices = pod.gpuCount() == 0 ? List.of() : List.of(ask(pod));
+        List<DeviceAsk> devices = pod.gpuCount() == 0 ? List.of() : List.of(request(pod));
         Task task = Task.of("main", "exec", Math.max(1, pod.cpuMilli()), Math.max(MEMORY_MIN_MB, pod.memoryMib()))
                 .with(new TaskNeeds(0, 0, 0, devices), TaskLife.MAIN);
         return TraceJobs.job(pod.name() + "." + offer, List.of(TraceJobs.group("pod", 1, task)));
     }
 
-    private static DeviceAsk ask(GpuTrace.Pod pod) {
+    private static DeviceAsk request(GpuTrace.Pod pod) {
         boolean isShare = pod.gpuMilli() < GpuTrace.WHOLE;
         List<String> models = pod.models();
         List<Constraint> conditions = models.size() < 2

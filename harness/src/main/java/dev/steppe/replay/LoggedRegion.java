@@ -93,12 +93,12 @@ public final class LoggedRegion implements RegionLog {
     }
 
     /** The outcomes of the commands of one batch. */
-    private static final class Answers {
+    private static final class Results {
         private final @Nullable CommandOutcome[] outcomes;
         private int openCount;
         private @Nullable String fault;
 
-        Answers(int count) {
+        Results(int count) {
             outcomes = new CommandOutcome[count];
             openCount = count;
         }
@@ -131,11 +131,11 @@ public final class LoggedRegion implements RegionLog {
 
     @Override
     public List<CommandOutcome> write(List<Command> commands) throws OperatingFault {
-        Answers answers = new Answers(commands.size());
+        Results responses = new Results(commands.size());
         long startNs = System.nanoTime();
         for (int i = 0; i < commands.size(); i++) {
             int lengthBytes = codec.encode(commands.get(i), buffer, 0);
-            ProposalListener<CommandOutcome> listener = answers.to(i);
+            ProposalListener<CommandOutcome> listener = responses.to(i);
             ProposeVerdict verdict = node.propose(buffer, 0, lengthBytes, listener);
             while (verdict == ProposeVerdict.BACK_PRESSURED) {
                 work(startNs);
@@ -145,13 +145,13 @@ public final class LoggedRegion implements RegionLog {
                 throw new OperatingFault("the log did not take a command of " + lengthBytes + " bytes: " + verdict);
             }
         }
-        while (answers.openCount > 0) {
+        while (responses.openCount > 0) {
             work(startNs);
-            if (answers.fault != null) {
-                throw new OperatingFault("the log lost a command: " + answers.fault);
+            if (responses.fault != null) {
+                throw new OperatingFault("the log lost a command: " + responses.fault);
             }
         }
-        return Arrays.asList(answers.outcomes);
+        return Arrays.asList(responses.outcomes);
     }
 
     private void work(long startNs) throws OperatingFault {

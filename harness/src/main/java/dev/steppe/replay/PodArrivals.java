@@ -22,14 +22,15 @@ public final class PodArrivals {
         Random random = new Random(seed);
         Collections.shuffle(order, random);
         long wantedMilli = trace.totalMilli() * arrivedPct / 100;
-        long askedMilli = order.stream().mapToLong(GpuTrace.Pod::wantedMilli).sum();
-        while (askedMilli > wantedMilli) {
-            askedMilli -= order.remove(random.nextInt(order.size())).wantedMilli();
+        long requestedMilli =
+                order.stream().mapToLong(GpuTrace.Pod::wantedMilli).sum();
+        while (requestedMilli > wantedMilli) {
+            requestedMilli -= order.remove(random.nextInt(order.size())).wantedMilli();
         }
-        while (askedMilli < wantedMilli) {
+        while (requestedMilli < wantedMilli) {
             GpuTrace.Pod again = sorted.get(random.nextInt(sorted.size()));
             order.add(again);
-            askedMilli += again.wantedMilli();
+            requestedMilli += again.wantedMilli();
         }
         return order;
     }

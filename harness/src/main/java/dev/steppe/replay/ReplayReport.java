@@ -9,7 +9,7 @@ import java.util.List;
  * @param placed number of placed pods
  * @param allocatedPct percent of all GPUs allocated, by requested percent from 0
  * @param planConflicts plans that were rejected wholly or in part, and planned again
- * @param violations resources allocated twice or beyond capacity, one sentence each
+ * @param violations resources allocated twice or beyond capacity, one message each
  * @param stateHash of the region at the end
  */
 public record ReplayReport(
@@ -31,7 +31,7 @@ public record ReplayReport(
     /**
      * The speed in CPU time.
      *
-     * @param decisions answers of the planner; more than pods if plans had to be repeated
+     * @param decisions responses of the planner; more than pods if plans had to be repeated
      * @param cpuNs for planning, verifying, applying and logging, without registering jobs
      * @param plannerCpuNs the planner's part of {@code cpuNs}
      * @param p50Ns median planning time of a decision

@@ -45,7 +45,7 @@ final class SchedulingLoop implements AutoCloseable {
     private final int slotCount;
     private final ArrayDeque<Queued> waiting = new ArrayDeque<>();
     private final List<EvaluationInProgress> open = new ArrayList<>();
-    private final List<Runnable> answers = new ArrayList<>();
+    private final List<Runnable> responses = new ArrayList<>();
     private final List<Sent> sent = new ArrayList<>();
     private final List<Conclusion> conclusions = new ArrayList<>();
     private final DecisionTimes clock = new DecisionTimes();
@@ -57,7 +57,7 @@ final class SchedulingLoop implements AutoCloseable {
     /** Receives the results. */
     interface Listener {
         /** The evaluation is answered, and the region's view contains its placements. */
-        void answered(Evaluation evaluation, EvaluationRun.Step.Conclude answer);
+        void answered(Evaluation evaluation, EvaluationRun.Step.Conclude response);
     }
 
     /** Prepares the next evaluations on the replaying thread, while the planners make their first plans. */
@@ -152,8 +152,8 @@ final class SchedulingLoop implements AutoCloseable {
             committer.observe();
             committer.flush(); // The applier may hold back plans while too many are in flight.
         } while (committer.hasEntries());
-        answers.forEach(Runnable::run);
-        answers.clear();
+        responses.forEach(Runnable::run);
+        responses.clear();
         concludeAnswered();
         return !open.isEmpty() || !waiting.isEmpty() || !conclusions.isEmpty();
     }
@@ -183,7 +183,7 @@ final class SchedulingLoop implements AutoCloseable {
             EvaluationRun.Step step = evaluationInProgress.await();
             clock.note(evaluationInProgress.tookNs());
             if (step instanceof EvaluationRun.Step.Submit submit) {
-                committer.offer(submit.plan(), answer -> answer(evaluationInProgress, answer));
+                committer.offer(submit.plan(), response -> respond(evaluationInProgress, response));
                 offeredCount++;
             }
             if (offeredCount == PLANS_MAX) {
@@ -221,10 +221,10 @@ final class SchedulingLoop implements AutoCloseable {
      * view.
      */
     private void receive() throws OperatingFault {
-        for (Sent one : sent) {
-            List<CommandOutcome> outcomes = one.await();
-            for (int i = 0; i < one.entries().size(); i++) {
-                committer.judged(one.entries().get(i), outcomes.get(one.entriesFrom() + i));
+        for (Sent plan : sent) {
+            List<CommandOutcome> outcomes = plan.await();
+            for (int i = 0; i < plan.entries().size(); i++) {
+                committer.judged(plan.entries().get(i), outcomes.get(plan.entriesFrom() + i));
             }
         }
         sent.clear();
@@ -253,17 +253,18 @@ final class SchedulingLoop implements AutoCloseable {
     }
 
     /** Deferred until no planner is running, since planners own their evaluations until then. */
-    private void answer(EvaluationInProgress evaluationInProgress, PlanAnswer answer) {
-        if (answer instanceof PlanAnswer.Committed committed) {
-            answers.add(() -> evaluationInProgress.answered(EvaluationRun.PlanOutcome.FULL, committed.index()));
-        } else if (answer instanceof PlanAnswer.Partial partial) {
+    private void respond(EvaluationInProgress evaluationInProgress, PlanAnswer response) {
+        if (response instanceof PlanAnswer.Committed committed) {
+            responses.add(() -> evaluationInProgress.answered(EvaluationRun.PlanOutcome.FULL, committed.index()));
+        } else if (response instanceof PlanAnswer.Partial partial) {
             conflictCount++;
-            answers.add(() -> evaluationInProgress.answered(EvaluationRun.PlanOutcome.PARTIAL, partial.index()));
-        } else if (answer instanceof PlanAnswer.Refused refused) {
+            responses.add(() -> evaluationInProgress.answered(EvaluationRun.PlanOutcome.PARTIAL, partial.index()));
+        } else if (response instanceof PlanAnswer.Refused refused) {
             conflictCount++;
-            answers.add(() -> evaluationInProgress.answered(EvaluationRun.PlanOutcome.REFUSED, refused.refreshIndex()));
+            responses.add(
+                    () -> evaluationInProgress.answered(EvaluationRun.PlanOutcome.REFUSED, refused.refreshIndex()));
         } else {
-            throw Invariant.broken("a plan without an answer, and the term never changed", answer.toString());
+            throw Invariant.broken("a plan without an answer, and the term never changed", response.toString());
         }
     }
 

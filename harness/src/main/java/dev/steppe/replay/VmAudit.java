@@ -15,20 +15,20 @@ import java.util.Map;
 final class VmAudit {
     private VmAudit() {}
 
-    /** One sentence for each violation. */
+    /** One message for each violation. */
     static List<String> violations(StateView view, List<Flavor> flavors, long expectedCount) {
         List<String> wrong = new ArrayList<>();
         Map<String, Flavor> byName = new HashMap<>(); // looked up, never iterated
-        flavors.forEach(one -> byName.put(one.name(), one));
+        flavors.forEach(flavor -> byName.put(flavor.name(), flavor));
         long liveCount = 0;
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
             Node node = view.nodeAt(ordinal).node();
             long vcpuCount = 0;
             long memoryMb = 0;
-            for (Allocation one : view.liveAllocationsOn(ordinal)) {
-                Flavor flavor = byName.get(one.slot().group());
+            for (Allocation allocation : view.liveAllocationsOn(ordinal)) {
+                Flavor flavor = byName.get(allocation.slot().group());
                 if (flavor == null) {
-                    wrong.add("nobody asked for " + one.slot().name() + " on " + node.id());
+                    wrong.add("nobody asked for " + allocation.slot().name() + " on " + node.id());
                     continue;
                 }
                 liveCount++;

@@ -101,7 +101,7 @@ public final class VmReplay implements SchedulingLoop.Listener {
             List<Node> nodes = VmWorkload.nodes(setup.nodeCount(), setup.seed());
             registerNodes(log, nodes);
             long cpuMhz =
-                    nodes.stream().mapToLong(one -> one.capacity().cpuMhz()).sum();
+                    nodes.stream().mapToLong(node -> node.capacity().cpuMhz()).sum();
             VmReplay replay = new VmReplay(setup, flavors, log, cpuMhz / VmWorkload.MHZ_PER_VCPU);
             try (SchedulingLoop loop = replay.loop) {
                 return replay.replay(arrivals, startNs, loop);
@@ -186,10 +186,10 @@ public final class VmReplay implements SchedulingLoop.Listener {
     private void leave() throws OperatingFault {
         TreeMap<String, List<Report>> byNode = new TreeMap<>();
         while (!leaving.isEmpty() && leaving.firstKey() <= nowS) {
-            for (Allocation one : leaving.pollFirstEntry().getValue()) {
-                byNode.computeIfAbsent(one.nodeId(), unused -> new ArrayList<>())
-                        .add(new Report(one.id(), ClientStatus.COMPLETE, Health.UNKNOWN));
-                curve.giveBack(one.resources().cpuMhz());
+            for (Allocation allocation : leaving.pollFirstEntry().getValue()) {
+                byNode.computeIfAbsent(allocation.nodeId(), unused -> new ArrayList<>())
+                        .add(new Report(allocation.id(), ClientStatus.COMPLETE, Health.UNKNOWN));
+                curve.giveBack(allocation.resources().cpuMhz());
                 leftCount++;
             }
         }
@@ -201,17 +201,18 @@ public final class VmReplay implements SchedulingLoop.Listener {
     }
 
     @Override
-    public void answered(Evaluation evaluation, EvaluationRun.Step.Conclude answer) {
+    public void answered(Evaluation evaluation, EvaluationRun.Step.Conclude response) {
         VmOrder order = Objects.requireNonNull(orders.remove(evaluation.job()));
         long placedMhz = 0;
-        for (Allocation one : log.view().allocationsOfJob(evaluation.job())) {
-            int lifetimeS = order.lifetimeS(flavorOf(one), one.slot().ordinal());
+        for (Allocation allocation : log.view().allocationsOfJob(evaluation.job())) {
+            int lifetimeS =
+                    order.lifetimeS(flavorOf(allocation), allocation.slot().ordinal());
             if (lifetimeS != ArrivalReader.STAYS) {
                 leaving.computeIfAbsent(nowS + lifetimeS, unused -> new ArrayList<>())
-                        .add(one);
+                        .add(allocation);
             }
             placedCount++;
-            placedMhz += one.resources().cpuMhz();
+            placedMhz += allocation.resources().cpuMhz();
         }
         long wantedMhz = 0;
         for (int flavor = 0; flavor < flavors.size(); flavor++) {
@@ -221,12 +222,12 @@ public final class VmReplay implements SchedulingLoop.Listener {
         curve.count(wantedMhz, placedMhz);
     }
 
-    private int flavorOf(Allocation one) {
+    private int flavorOf(Allocation allocation) {
         for (int flavor = 0; flavor < flavors.size(); flavor++) {
-            if (flavors.get(flavor).name().equals(one.slot().group())) {
+            if (flavors.get(flavor).name().equals(allocation.slot().group())) {
                 return flavor;
             }
         }
-        throw Invariant.broken("a machine of no flavor", one.slot().name());
+        throw Invariant.broken("a machine of no flavor", allocation.slot().name());
     }
 }

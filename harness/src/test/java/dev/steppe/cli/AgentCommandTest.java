@@ -41,13 +41,13 @@ final class AgentCommandTest {
         assertRefused("--http 65535 leaves no port for region b", "--dev", "--regions", "a,b", "--http", "65535");
     }
 
-    private static void assertRefused(String sentence, String... options) {
+    private static void assertRefused(String message, String... options) {
         StringWriter errors = new StringWriter();
         CommandLine command = SteppeMain.commandLine().setErr(new PrintWriter(errors));
         List<String> arguments = new ArrayList<>(List.of("agent"));
         arguments.addAll(List.of(options));
         assertEquals(64, command.execute(arguments.toArray(String[]::new)));
-        assertTrue(errors.toString().startsWith(sentence), errors.toString());
+        assertTrue(errors.toString().startsWith(message), errors.toString());
     }
 
     /** A process of its own, ended as a service manager does it. */

@@ -51,7 +51,8 @@ final class CaseAnswer {
     /** {@code placed -> 3} or {@code placed -> web.web[0..4] web.api[0]}. */
     private void placed(CaseLine line) {
         List<String> names = new ArrayList<>();
-        answer.get("placements").forEach(one -> names.add(one.get("name").asText()));
+        answer.get("placements")
+                .forEach(placement -> names.add(placement.get("name").asText()));
         if (line.expected().matches("\\d+")) {
             assertEquals(Integer.parseInt(line.expected()), names.size(), line.text() + ": " + names);
             return;
@@ -123,12 +124,11 @@ final class CaseAnswer {
         assertTrue(!found.isEmpty() && found.stream().allMatch(wanted::equals), line.text() + ": " + found);
     }
 
-    /** {@code has /POINTER -> {…}}: an element of the list has these members. */
+    /** {@code has /POINTER -> {…}}: an element of the list has these fields. */
     private void has(CaseLine line) throws JsonProcessingException {
         JsonNode wanted = CaseWorld.JSON.readTree(line.expected());
         for (JsonNode row : answer.at(line.word(1))) {
-            if (wanted.properties().stream()
-                    .allMatch(member -> member.getValue().equals(row.get(member.getKey())))) {
+            if (wanted.properties().stream().allMatch(field -> field.getValue().equals(row.get(field.getKey())))) {
                 return;
             }
         }

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Builds the world of a case from its lines. Each line adds an object with default members, into which a JSON object
+ * Builds the world of a case from its lines. Each line adds an object with default fields, into which a JSON object
  * after it is merged. The header of the case files explains the syntax.
  */
 final class CaseWorld {
@@ -104,9 +104,9 @@ final class CaseWorld {
     private void group(String[] words, ObjectNode patch) throws JsonProcessingException {
         ArrayNode groups = (ArrayNode) job.get("TaskGroups");
         ObjectNode group = null;
-        for (JsonNode one : groups) {
-            if (words.length == 1 || one.get("Name").asText().equals(words[1])) {
-                group = (ObjectNode) one;
+        for (JsonNode candidate : groups) {
+            if (words.length == 1 || candidate.get("Name").asText().equals(words[1])) {
+                group = (ObjectNode) candidate;
             }
         }
         if (group == null) {
@@ -185,14 +185,14 @@ final class CaseWorld {
         return (ObjectNode) JSON.readTree(patch.toString().replace("#", Integer.toString(number)));
     }
 
-    /** Merges objects member by member; replaces everything else. */
+    /** Merges objects field by field; replaces everything else. */
     private static void merge(ObjectNode into, ObjectNode patch) {
-        patch.properties().forEach(member -> {
-            JsonNode there = into.get(member.getKey());
-            if (there instanceof ObjectNode below && member.getValue() instanceof ObjectNode change) {
+        patch.properties().forEach(field -> {
+            JsonNode there = into.get(field.getKey());
+            if (there instanceof ObjectNode below && field.getValue() instanceof ObjectNode change) {
                 merge(below, change);
             } else {
-                into.set(member.getKey(), member.getValue());
+                into.set(field.getKey(), field.getValue());
             }
         });
     }

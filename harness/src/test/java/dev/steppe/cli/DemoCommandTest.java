@@ -66,7 +66,7 @@ final class DemoCommandTest {
 
     private static List<String> texts(JsonNode array) {
         List<String> texts = new ArrayList<>();
-        array.forEach(one -> texts.add(one.asText()));
+        array.forEach(item -> texts.add(item.asText()));
         return texts;
     }
 
@@ -254,7 +254,7 @@ final class DemoCommandTest {
     }
 
     @Test
-    void unknownOptionIsOneSentence() {
+    void unknownOptionIsOneMessage() {
         Run run = steppe("demo", "--frobnicate");
         assertEquals(64, run.exitCode());
         assertEquals(1, run.err().lines().count(), run.err());

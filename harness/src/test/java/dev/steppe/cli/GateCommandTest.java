@@ -47,8 +47,8 @@ final class GateCommandTest {
     private Run gate(Object... more) {
         List<String> arguments = new ArrayList<>(List.of("gate", "--quiet", "--out", out.toString()));
         arguments.addAll(List.of("--config", directory.resolve("gate.json").toString()));
-        for (Object one : more) {
-            arguments.add(one.toString());
+        for (Object argument : more) {
+            arguments.add(argument.toString());
         }
         StringWriter printed = new StringWriter();
         StringWriter err = new StringWriter();

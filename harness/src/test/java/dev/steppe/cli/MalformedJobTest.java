@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** A malformed job file yields one sentence that names the field; nothing is started or written. */
+/** A malformed job file yields a message that names the field; nothing is started or written. */
 final class MalformedJobTest {
     @TempDir
     private Path directory;
@@ -49,9 +49,9 @@ final class MalformedJobTest {
         int exitCode = line.execute("demo", "--json", "--job", file.toString(), "--dir", data.toString());
         assertEquals(1, exitCode, err.toString());
         assertEquals("", out.toString());
-        List<String> sentences = err.toString().lines().toList();
-        assertEquals(1, sentences.size(), err.toString());
-        assertTrue(sentences.get(0).contains(field), sentences.get(0));
+        List<String> messages = err.toString().lines().toList();
+        assertEquals(1, messages.size(), err.toString());
+        assertTrue(messages.get(0).contains(field), messages.get(0));
         try (Stream<Path> left = Files.exists(data) ? Files.list(data) : Stream.empty()) {
             assertEquals(0, left.count(), "nothing was written");
         }

@@ -74,7 +74,7 @@ final class OperatorCommandsTest {
     }
 
     /** Runs a command against the agent. */
-    private static Run ask(String... words) {
+    private static Run command(String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         all.add(
                 words[1].equals("pool") ? 3 : 2,
@@ -109,12 +109,12 @@ final class OperatorCommandsTest {
         String expected = Files.readString(file("operator.txt"), StandardCharsets.UTF_8);
         StringBuilder actual = new StringBuilder();
         for (String line :
-                expected.lines().filter(one -> one.startsWith(PROMPT)).toList()) {
+                expected.lines().filter(line -> line.startsWith(PROMPT)).toList()) {
             String[] words = line.substring(PROMPT.length()).split(" ", -1);
             for (int i = 0; i < words.length; i++) {
                 words[i] = words[i].endsWith(".hcl") ? file(words[i]).toString() : found(words[i]);
             }
-            Run run = ask(words);
+            Run run = command(words);
             actual.append(line).append('\n').append(masked(run.out() + run.err()));
             actual.append("exit code ").append(run.exitCode()).append("\n\n");
         }
@@ -137,12 +137,12 @@ final class OperatorCommandsTest {
                 """);
         String warning = "warning: group \"g\": restart.render_templates";
         for (Run run : List.of(
-                ask("job", "validate", file.toString()),
-                ask("job", "plan", file.toString()),
-                ask("job", "run", "--detach", file.toString()))) {
+                command("job", "validate", file.toString()),
+                command("job", "plan", file.toString()),
+                command("job", "run", "--detach", file.toString()))) {
             assertTrue(run.err().startsWith(warning), run.toString());
         }
-        assertEquals(0, ask("job", "stop", "--purge", "--detach", "warned").exitCode());
+        assertEquals(0, command("job", "stop", "--purge", "--detach", "warned").exitCode());
     }
 
     /** Without what is different in every run: ids, indexes of the log, and where the files are. */
@@ -162,14 +162,14 @@ final class OperatorCommandsTest {
     private static String found(String word) throws IOException {
         return switch (word) {
             case "$DEPLOYMENT" ->
-                ask("job", "status", "--json", "web")
+                command("job", "status", "--json", "web")
                         .document()
                         .at("/deployment/ID")
                         .asText();
             case "$JOB_WITH_CANARY" -> {
                 String healthy = "/deployment/TaskGroups/app/HealthyAllocs";
                 Eventually.value(
-                        () -> ask("job", "status", "--json", "web").document(),
+                        () -> command("job", "status", "--json", "web").document(),
                         web -> web.at("/deployment/Status").asText().equals("running")
                                 && web.at(healthy).asInt() > 0);
                 yield "web";
@@ -183,7 +183,7 @@ final class OperatorCommandsTest {
     /** An allocation of the job, as soon as one runs. */
     private static JsonNode running(String job) {
         JsonNode rows = Eventually.value(
-                () -> ask("job", "status", "--json", job).document().path("allocations"),
+                () -> command("job", "status", "--json", job).document().path("allocations"),
                 found -> firstRunning(found).isPresent());
         return firstRunning(rows).orElseThrow();
     }
@@ -198,50 +198,52 @@ final class OperatorCommandsTest {
 
     @Test
     void readsTheLogOfATaskAndRunsCommandsBesideIt() throws Exception {
-        assertEquals(0, ask("job", "run", file("hello.nomad.hcl").toString()).exitCode());
+        assertEquals(
+                0, command("job", "run", file("hello.nomad.hcl").toString()).exitCode());
         String id = running("hello").path("ID").asText();
-        Eventually.equal("oops\n", () -> ask("alloc", "logs", "-stderr", id).out());
+        Eventually.equal("oops\n", () -> command("alloc", "logs", "-stderr", id).out());
         Eventually.equal(
-                "one\ntwo\nthree\n", () -> ask("alloc", "logs", "-job", "hello").out());
+                "one\ntwo\nthree\n",
+                () -> command("alloc", "logs", "-job", "hello").out());
         assertEquals(
                 "two\nthree\n",
-                ask("alloc", "logs", "-tail", "-n", "2", id.substring(0, 8)).out());
+                command("alloc", "logs", "-tail", "-n", "2", id.substring(0, 8)).out());
         assertEquals(
                 "three\n",
-                ask("alloc", "logs", "--json", "-n=1", id)
+                command("alloc", "logs", "--json", "-n=1", id)
                         .document()
                         .path("text")
                         .asText());
 
-        Run plain = ask("alloc", "exec", "-i=false", "-t=false", id, "sh", "-c", "echo out; echo err >&2; exit 7");
+        Run plain = command("alloc", "exec", "-i=false", "-t=false", id, "sh", "-c", "echo out; echo err >&2; exit 7");
         assertEquals(new Run(7, "out\n", "err\n"), plain);
-        Run inTerminal = ask("alloc", "exec", "-i=false", "-t", id, "sh", "-c", "test -t 1 && echo yes");
+        Run inTerminal = command("alloc", "exec", "-i=false", "-t", id, "sh", "-c", "test -t 1 && echo yes");
         assertEquals(new Run(0, "yes\r\n", ""), inTerminal);
-        Run described = ask("alloc", "exec", "--json", "-i=false", id, "sh", "-c", "echo $NOMAD_ALLOC_ID; exit 3");
+        Run described = command("alloc", "exec", "--json", "-i=false", id, "sh", "-c", "echo $NOMAD_ALLOC_ID; exit 3");
         assertEquals(3, described.exitCode());
         assertEquals("steppe/alloc-exec/v1", described.document().path("schema").asText());
         assertEquals(id + "\n", described.document().path("stdout").asText());
         assertEquals(
                 new Run(1, "", "the allocation has the tasks main: name one of them with --task\n"),
-                ask("alloc", "exec", "-task=other", id, "true"));
+                command("alloc", "exec", "-task=other", id, "true"));
 
         InputStream standardInput = System.in;
         byte[] much = "0123456789abcdef".repeat(20_000).getBytes(StandardCharsets.UTF_8);
         System.setIn(new ByteArrayInputStream(much));
         try {
-            Run echoed = ask("alloc", "exec", "-t=false", id, "cat");
+            Run echoed = command("alloc", "exec", "-t=false", id, "cat");
             assertEquals(new String(much, StandardCharsets.UTF_8), echoed.out());
         } finally {
             System.setIn(standardInput);
         }
-        assertEquals(0, ask("job", "stop", "hello").exitCode());
+        assertEquals(0, command("job", "stop", "hello").exitCode());
         Eventually.equal(
                 "complete",
-                () -> ask("alloc", "status", "--json", id)
+                () -> command("alloc", "status", "--json", id)
                         .document()
                         .at("/allocation/ClientStatus")
                         .asText());
-        Run late = ask("alloc", "exec", "-i=false", id, "true");
+        Run late = command("alloc", "exec", "-i=false", id, "true");
         assertEquals(1, late.exitCode());
         assertTrue(late.err().contains("main"), late.err());
     }
@@ -250,22 +252,23 @@ final class OperatorCommandsTest {
     @Tag("campaign")
     void reportsARolloutThatWaitsForAnOperator() throws Exception {
         String regions = file("regions.nomad.hcl").toString();
-        assertEquals(0, ask("job", "run", regions).exitCode());
-        Run held = ask("job", "run", "-json", "-var=west=unhealthy", regions);
+        assertEquals(0, command("job", "run", regions).exitCode());
+        Run held = command("job", "run", "-json", "-var=west=unhealthy", regions);
         assertEquals(1, held.exitCode(), held.err());
         JsonNode document = held.document();
         assertEquals("held", document.path("outcome").asText(), held.out());
         JsonNode east = document.at("/deployments/0/deployment");
         assertEquals("blocked", east.path("Status").asText());
         assertEquals("failed", document.at("/deployments/1/deployment/Status").asText());
-        assertEquals(0, ask("deployment", "unblock", east.path("ID").asText()).exitCode());
+        assertEquals(
+                0, command("deployment", "unblock", east.path("ID").asText()).exitCode());
         Eventually.equal(
                 "successful",
-                () -> ask("rollout", "status", "-json", "-region=west", "regions")
+                () -> command("rollout", "status", "-json", "-region=west", "regions")
                         .document()
                         .at("/regions/0/status")
                         .asText());
-        assertEquals(0, ask("job", "stop", "-global", "-purge", "regions").exitCode());
+        assertEquals(0, command("job", "stop", "-global", "-purge", "regions").exitCode());
     }
 
     @Test
@@ -295,36 +298,36 @@ final class OperatorCommandsTest {
     @Test
     void writesAndReadsVariables() throws Exception {
         Path text = Files.writeString(directory.resolve("certificate.txt"), "two\nlines\n");
-        Run written = ask("var", "put", "nomad/jobs/shop", "user=joe", "pass=a=b", "at=\\@home", "text=@" + text);
+        Run written = command("var", "put", "nomad/jobs/shop", "user=joe", "pass=a=b", "at=\\@home", "text=@" + text);
         assertEquals(0, written.exitCode(), written.err());
         assertTrue(written.out().startsWith("variable nomad/jobs/shop written, index "), written.out());
-        String all = ask("var", "get", "nomad/jobs/shop").out();
+        String all = command("var", "get", "nomad/jobs/shop").out();
         assertEquals("NAME  VALUE\nat    @home\npass  a=b\ntext  two?lines?\nuser  joe\n", all);
         assertEquals(
                 "two\nlines\n",
-                ask("var", "get", "-item=text", "nomad/jobs/shop").out());
-        Run again = ask("var", "put", "nomad/jobs/shop", "user=hunter2");
+                command("var", "get", "-item=text", "nomad/jobs/shop").out());
+        Run again = command("var", "put", "nomad/jobs/shop", "user=hunter2");
         assertEquals(1, again.exitCode());
         assertTrue(
                 again.err().startsWith("variable nomad/jobs/shop exists: replace it with --force or --check-index "),
                 again.err());
-        Run document = ask("var", "put", "-force", "-json", "nomad/jobs/shop", "user=hunter2");
+        Run document = command("var", "put", "-force", "-json", "nomad/jobs/shop", "user=hunter2");
         assertEquals("steppe/var-put/v1", document.document().path("schema").asText());
         long index = document.document().at("/variable/ModifyIndex").asLong();
         assertEquals(
                 "variable nomad/jobs/shop has the index " + index + ", not 1: read it again\n",
-                ask("var", "purge", "-check-index=1", "nomad/jobs/shop").err());
-        Run malformed = ask("var", "put", "nomad/jobs/shop", "hunter2");
+                command("var", "purge", "-check-index=1", "nomad/jobs/shop").err());
+        Run malformed = command("var", "put", "nomad/jobs/shop", "hunter2");
         assertEquals(64, malformed.exitCode());
-        for (Run quiet : List.of(written, again, document, malformed, ask("var", "list", "nomad/"))) {
+        for (Run quiet : List.of(written, again, document, malformed, command("var", "list", "nomad/"))) {
             assertTrue(!(quiet.out() + quiet.err()).contains("hunter2"), quiet.toString());
         }
-        assertTrue(ask("var", "list", "nomad/").out().contains("default    nomad/jobs/shop  " + index));
+        assertTrue(command("var", "list", "nomad/").out().contains("default    nomad/jobs/shop  " + index));
         assertEquals(
                 "variable nomad/jobs/shop purged\n",
-                ask("var", "purge", "nomad/jobs/shop").out());
+                command("var", "purge", "nomad/jobs/shop").out());
         assertEquals(
                 "variable nomad/jobs/shop does not exist: list all with steppe var list\n",
-                ask("var", "get", "nomad/jobs/shop").err());
+                command("var", "get", "nomad/jobs/shop").err());
     }
 }

@@ -59,12 +59,11 @@ final class OptionValuesTest {
                 "replay azure --flavors .     | --flavors: cannot read .: name a readable file",
                 "replay openb --decimal-mark x| --decimal-mark: write point or comma, not x",
             })
-    void refusalNamesTheOptionAndWhatItAccepts(String arguments, String sentence) {
+    void refusalNamesTheOptionAndWhatItAccepts(String arguments, String message) {
         assertEquals(64, run(arguments));
         String command = arguments.substring(0, arguments.indexOf(" --"));
         assertEquals(
-                sentence + " (see steppe " + command + " --help)",
-                err.toString().strip());
+                message + " (see steppe " + command + " --help)", err.toString().strip());
         assertEquals("", out.toString());
     }
 

@@ -143,7 +143,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void refusesInOneSentence() throws OperatingFault {
+    void refusesInOneMessage() throws OperatingFault {
         OpenLog open = open();
         assertEquals(1, recover("--unsafe-new-cluster", "--json"));
         open.close();

@@ -72,11 +72,11 @@ final class RehearseCommandTest {
                 "--fail rome@running|--fail rome@running: the job has no region 'rome'; it has tokyo, bangalore",
                 "--cut tokyo|--cut tokyo: write tokyo@ and pending, running, blocked or unblocking"
             })
-    void namesAWrongFault(String fault, String sentence) {
+    void namesAWrongFault(String fault, String message) {
         List<String> arguments = new ArrayList<>(List.of("rehearse", JOB));
         arguments.addAll(List.of(fault.split(" ")));
         Run run = steppe(arguments);
         assertEquals(64, run.exitCode());
-        assertTrue(run.err().startsWith(sentence), run.err());
+        assertTrue(run.err().startsWith(message), run.err());
     }
 }

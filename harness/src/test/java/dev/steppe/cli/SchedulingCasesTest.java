@@ -65,12 +65,12 @@ final class SchedulingCasesTest {
             }
         }
         assertTrue(exitCode == 0 || exitCode == 2, exitCode + ": " + err);
-        CaseAnswer answer = new CaseAnswer(CaseWorld.JSON.readTree(out.toString()));
+        CaseAnswer response = new CaseAnswer(CaseWorld.JSON.readTree(out.toString()));
         for (CaseLine line : lines) {
             if (line.isExpectation()) {
-                answer.check(line);
+                response.check(line);
             }
         }
-        answer.end();
+        response.end();
     }
 }

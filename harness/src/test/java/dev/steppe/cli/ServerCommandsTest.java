@@ -42,7 +42,7 @@ final class ServerCommandsTest {
         try (DevAgent agent = DevAgent.start(options, ServerWorld.real().with(halts))) {
             address = String.valueOf(agent.addresses().get("global"));
             for (String line :
-                    expected.lines().filter(one -> one.startsWith(PROMPT)).toList()) {
+                    expected.lines().filter(line -> line.startsWith(PROMPT)).toList()) {
                 List<String> words = new ArrayList<>();
                 for (String word : line.substring(PROMPT.length()).split(" ", -1)) {
                     words.add(word.endsWith(".hcl") ? file(word).toString() : found(word));

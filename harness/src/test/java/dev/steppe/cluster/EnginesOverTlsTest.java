@@ -58,7 +58,7 @@ final class EnginesOverTlsTest {
             assertEquals(
                     3,
                     engines.get(2).members().join().stream()
-                            .filter(one -> one.isVoter())
+                            .filter(member -> member.isVoter())
                             .count());
         } finally {
             engines.forEach(Engine::close);

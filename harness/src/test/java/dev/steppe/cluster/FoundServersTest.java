@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class FoundServersTest {
     private static final String REGION = "eu";
-    private static final long PATIENCE_MS = 30_000;
+    private static final long TIMEOUT_MS = 30_000;
 
     @TempDir
     private Path directory;
@@ -53,7 +53,7 @@ final class FoundServersTest {
             int first = leader(region).status().memberId();
             List<RegionServer> followers = new ArrayList<>(region.servers(REGION));
             followers.removeIf(server -> server.status().memberId() == first);
-            GatewayClient client = region.clientOf(followers.get(0), REGION, "client", PATIENCE_MS);
+            GatewayClient client = region.clientOf(followers.get(0), REGION, "client", TIMEOUT_MS);
             client.onStart();
             assertInstanceOf(Accepted.class, register(client));
 
@@ -78,13 +78,13 @@ final class FoundServersTest {
     }
 
     private Answer register(GatewayClient client) {
-        List<Answer> answers = new ArrayList<>();
+        List<Answer> responses = new ArrayList<>();
         Node node = Node.of("node-" + ++nodeCount, "dc1", new Resources(100, 100, 100));
-        client.ask(id -> new GatewayMessage.Propose(id, new Command.RegisterNodes(List.of(node))), answers::add);
+        client.request(id -> new GatewayMessage.Propose(id, new Command.RegisterNodes(List.of(node))), responses::add);
         Eventually.holds("the servers respond", () -> {
             client.doWork();
-            return !answers.isEmpty();
+            return !responses.isEmpty();
         });
-        return answers.get(0);
+        return responses.get(0);
     }
 }

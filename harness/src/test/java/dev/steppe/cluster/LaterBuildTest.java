@@ -69,9 +69,9 @@ class LaterBuildTest {
     private static final String REGION = "eu";
     private static final String OTHER = "us";
     /** Version 1, kind 9, request 7. */
-    private static final String ASK_OF_A_LATER_BUILD = "01" + "09" + "0700000000000000" + "abcd";
+    private static final String REQUEST_OF_A_LATER_BUILD = "01" + "09" + "0700000000000000" + "abcd";
 
-    private static final String ANSWER_OF_A_LATER_BUILD = "01" + "63" + "0100000000000000" + "abcd";
+    private static final String RESPONSE_OF_A_LATER_BUILD = "01" + "63" + "0100000000000000" + "abcd";
 
     private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
     private final TcpLoops raftLoops = loops("raft-net");
@@ -99,14 +99,14 @@ class LaterBuildTest {
                 TcpTransport transport = transport(PeerRole.CLIENT, 3)) {
             transport.dial(address, PeerPolicy.server(1), client);
             Link link = client.links.take();
-            byte[] later = HexFormat.of().parseHex(ASK_OF_A_LATER_BUILD);
+            byte[] later = HexFormat.of().parseHex(REQUEST_OF_A_LATER_BUILD);
             link.offer(new UnsafeBuffer(later), 0, later.length);
-            assertEquals("unsupported " + ASK_OF_A_LATER_BUILD, client.words.take());
+            assertEquals("unsupported " + REQUEST_OF_A_LATER_BUILD, client.words.take());
             ExpandableArrayBuffer beat = new ExpandableArrayBuffer();
             int beatBytes = new GatewayCodec().encode(new GatewayMessage.Beat(8, List.of()), beat, 0);
             link.offer(beat, 0, beatBytes);
-            String answer = client.words.take();
-            assertEquals("0800000000000000", answer.substring(4, 20), "the answer to request 8: " + answer);
+            String response = client.words.take();
+            assertEquals("0800000000000000", response.substring(4, 20), "the answer to request 8: " + response);
             assertEquals(1, server.status().memberId());
         }
     }
@@ -114,11 +114,11 @@ class LaterBuildTest {
     @Test
     void regionReportsThatOlderRegionRejectsItsRequest() throws Exception {
         RegionMessageCodec codec = new RegionMessageCodec();
-        ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
+        ExpandableArrayBuffer response = new ExpandableArrayBuffer();
         Conversation older = new Conversation((link, message) -> {
             if (decoded(codec, message) instanceof RegionMessage.ViewRequest look) {
                 RegionView nothing = new RegionView(OTHER, 1, 1, look.job(), -1, -1, 0, 0, 0, false, List.of(), null);
-                link.offer(answer, 0, codec.encode(new RegionMessage.ViewResponse(look.id(), nothing), answer, 0));
+                link.offer(response, 0, codec.encode(new RegionMessage.ViewResponse(look.id(), nothing), response, 0));
             } else {
                 link.answerUnsupported(message, 0, message.capacity());
             }
@@ -133,13 +133,13 @@ class LaterBuildTest {
             try (RegionServer server = server(address, List.of(otherLane))) {
                 assertEquals(1, server.status().memberId());
                 older.links.take();
-                Answer refused = answerOf(address, id -> new GatewayMessage.Submit(id, job(), Command.ANY_INDEX, 0));
-                String sentence =
+                Answer refused = responseOf(address, id -> new GatewayMessage.Submit(id, job(), Command.ANY_INDEX, 0));
+                String message =
                         assertInstanceOf(GatewayMessage.Refused.class, refused).sentence();
                 assertTrue(
-                        sentence.contains("server 1 of region us is of an older build that does not know this request:"
+                        message.contains("server 1 of region us is of an older build that does not know this request:"
                                 + " upgrade it"),
-                        sentence);
+                        message);
             }
         }
     }
@@ -148,21 +148,22 @@ class LaterBuildTest {
     @Test
     void takesRequestsOfOperatorsOnlyFromServersOfItsRegion() throws Exception {
         String address = PortReservations.HOST + ":" + PortReservations.reserve(2);
-        List<LongFunction<Ask>> asks = List.of(
+        List<LongFunction<Ask>> requests = List.of(
                 id -> new GatewayMessage.Propose(id, new Command.SetSchedulerConfig(SchedulerConfig.DEFAULT)),
                 GatewayMessage.Read::new,
                 GatewayMessage.Collect::new,
                 GatewayMessage.DescribeMembers::new,
                 id -> new GatewayMessage.ChangeMembers(id, GatewayMessage.MemberChange.PROMOTE, 1));
         try (RegionServer server = server(address, List.of())) {
-            for (LongFunction<Ask> ask : asks) {
-                String refusal = assertInstanceOf(GatewayMessage.Refused.class, answerOf(address, PeerRole.CLIENT, ask))
+            for (LongFunction<Ask> request : requests) {
+                String refusal = assertInstanceOf(
+                                GatewayMessage.Refused.class, responseOf(address, PeerRole.CLIENT, request))
                         .sentence();
                 assertTrue(refusal.startsWith("a client may not "), refusal);
-                Answer answer = answerOf(address, PeerRole.SERVER, ask);
+                Answer response = responseOf(address, PeerRole.SERVER, request);
                 assertTrue(
-                        answer instanceof GatewayMessage.Accepted || answer instanceof GatewayMessage.Members,
-                        answer::toString);
+                        response instanceof GatewayMessage.Accepted || response instanceof GatewayMessage.Members,
+                        response::toString);
             }
             assertTrue(server.isRunning());
         }
@@ -211,45 +212,45 @@ class LaterBuildTest {
         assertEquals(
                 new GatewayMessage.Refused(
                         1, "server 1 is of an older build that does not know this request: upgrade it"),
-                answerTo((link, message) -> link.answerUnsupported(message, 0, message.capacity())));
+                responseTo((link, message) -> link.answerUnsupported(message, 0, message.capacity())));
     }
 
     @Test
     void clientReportsUnknownAnswerOfLaterServer() throws Exception {
-        byte[] later = HexFormat.of().parseHex(ANSWER_OF_A_LATER_BUILD);
+        byte[] later = HexFormat.of().parseHex(RESPONSE_OF_A_LATER_BUILD);
         assertEquals(
                 new GatewayMessage.Unknown(
                         1,
                         "server 1 answered in a way that this older build does not know: upgrade this client, and look"
                                 + " before you ask again"),
-                answerTo((link, message) -> link.offer(new UnsafeBuffer(later), 0, later.length)));
+                responseTo((link, message) -> link.offer(new UnsafeBuffer(later), 0, later.length)));
     }
 
-    /** The answer that a client gets from a server that handles each message with {@code reply}. */
-    private Answer answerTo(BiConsumer<Link, DirectBuffer> reply) throws Exception {
+    /** The response that a client gets from a server that handles each message with {@code reply}. */
+    private Answer responseTo(BiConsumer<Link, DirectBuffer> reply) throws Exception {
         try (TcpTransport server = transport(PeerRole.SERVER, 1)) {
             String address = server.listen("127.0.0.1:0", PeerPolicy.sameRegion(), new Conversation(reply))
                     .address();
-            return answerOf(address, id -> new GatewayMessage.Beat(id, List.of()));
+            return responseOf(address, id -> new GatewayMessage.Beat(id, List.of()));
         }
     }
 
-    private Answer answerOf(String address, LongFunction<Ask> ask) throws InterruptedException {
-        return answerOf(address, PeerRole.CLIENT, ask);
+    private Answer responseOf(String address, LongFunction<Ask> request) throws InterruptedException {
+        return responseOf(address, PeerRole.CLIENT, request);
     }
 
-    private Answer answerOf(String address, PeerRole role, LongFunction<Ask> ask) throws InterruptedException {
+    private Answer responseOf(String address, PeerRole role, LongFunction<Ask> request) throws InterruptedException {
         GatewayClient client = new GatewayClient(
                 "client", List.of(new ServerLane(1, address)), transport(role, 3), SystemClocks.nano(), 30_000);
-        BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+        BlockingQueue<Answer> responses = new LinkedBlockingQueue<>();
         client.onStart();
-        client.ask(ask, answers::add);
+        client.request(request, responses::add);
         IdleStrategy idle = new BackoffIdleStrategy();
-        while (answers.isEmpty()) {
+        while (responses.isEmpty()) {
             idle.idle(client.doWork());
         }
         client.onClose();
-        return answers.take();
+        return responses.take();
     }
 
     private TcpTransport transport(PeerRole role, int memberId) {
@@ -299,7 +300,7 @@ class LaterBuildTest {
         }
 
         @Override
-        public void onRefused(String address, String sentence) {
+        public void onRefused(String address, String message) {
             // Dialled before the server listened.
         }
     }

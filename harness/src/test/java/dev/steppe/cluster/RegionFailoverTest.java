@@ -117,42 +117,42 @@ final class RegionFailoverTest {
         RegionServer leader =
                 Eventually.value(() -> leader(region), Optional::isPresent).orElseThrow();
         Map<Long, String> names = new TreeMap<>();
-        Map<Long, List<Answer>> answers = new ConcurrentHashMap<>();
+        Map<Long, List<Answer>> responses = new ConcurrentHashMap<>();
         for (int i = 0; i < IN_FLIGHT; i++) {
             String name = "n" + round + "-" + i;
             long requestId = nextRequestId++;
             names.put(requestId, name);
             List<Answer> own = Collections.synchronizedList(new ArrayList<>());
-            answers.put(requestId, own);
+            responses.put(requestId, own);
             Command command = new Command.RegisterNodes(List.of(node(name, 100)));
             assertTrue(
                     leader.ask(new GatewayMessage.Propose(requestId, command), own::add), "the request was accepted");
         }
         // Some are applied, some in progress, some not yet started.
-        await(() -> answers.values().stream().filter(own -> !own.isEmpty()).count() > 20, "the first answers");
+        await(() -> responses.values().stream().filter(own -> !own.isEmpty()).count() > 20, "the first answers");
         int memberId = leader.status().memberId();
         long term = leader.status().term();
         leader.close();
         // It has seen its successor's term, unless all threads were suspended for a whole election time-out.
         successorCount += leader.status().term() > term ? 1 : 0;
-        answers.forEach((requestId, own) -> {
+        responses.forEach((requestId, own) -> {
             assertEquals(1, own.size(), "answers to " + names.get(requestId) + ": " + own);
             if (own.get(0) instanceof GatewayMessage.Accepted) {
                 accepted.add(names.get(requestId));
             }
         });
-        assertFalse(leader.ask(new GatewayMessage.Beat(nextRequestId++, List.of()), answer -> {}));
+        assertFalse(leader.ask(new GatewayMessage.Beat(nextRequestId++, List.of()), response -> {}));
         return memberId;
     }
 
-    private void accepted(Federation region, LongFunction<Ask> ask) {
+    private void accepted(Federation region, LongFunction<Ask> request) {
         await(
                 () -> {
                     Optional<RegionServer> leader = leader(region);
-                    CompletableFuture<Answer> answer = new CompletableFuture<>();
+                    CompletableFuture<Answer> response = new CompletableFuture<>();
                     return leader.isPresent()
-                            && leader.get().ask(ask.apply(nextRequestId++), answer::complete)
-                            && answer.join() instanceof GatewayMessage.Accepted;
+                            && leader.get().ask(request.apply(nextRequestId++), response::complete)
+                            && response.join() instanceof GatewayMessage.Accepted;
                 },
                 "an ask to be accepted");
     }

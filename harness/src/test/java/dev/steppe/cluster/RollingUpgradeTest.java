@@ -43,10 +43,11 @@ final class RollingUpgradeTest {
             servers.awaitAcknowledged(21, "of one new and two old servers");
             servers.replace(2, present);
             servers.awaitAcknowledged(21, "of two new servers and an old one");
-            servers.await(() -> servers.ask(1, "level").equals("level " + level), "server 1 to be at the old level");
+            servers.await(
+                    () -> servers.request(1, "level").equals("level " + level), "server 1 to be at the old level");
             servers.replace(3, present);
             servers.await(
-                    () -> servers.ask(3, "level").equals("level " + ApplyRule.NEWEST_LEVEL),
+                    () -> servers.request(3, "level").equals("level " + ApplyRule.NEWEST_LEVEL),
                     "server 3 to be at the newest level");
             servers.awaitAcknowledged(21, "of three new servers");
             servers.verify();

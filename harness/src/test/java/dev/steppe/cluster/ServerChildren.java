@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Three servers of a region, each a {@link ServerProcess}, and the commands that they acknowledged. */
 final class ServerChildren implements AutoCloseable {
-    private static final long PATIENCE_S = 120;
+    private static final long TIMEOUT_S = 120;
 
     private final Path directory;
     private final List<Integer> ports;
@@ -56,9 +56,9 @@ final class ServerChildren implements AutoCloseable {
         children.set(member - 1, new Child(member, classPath));
     }
 
-    /** The answer of a server to a request; see {@link ServerProcess}. */
-    String ask(int member, String word) throws Exception {
-        return children.get(member - 1).ask(word);
+    /** The response of a server to a request; see {@link ServerProcess}. */
+    String request(int member, String word) throws Exception {
+        return children.get(member - 1).request(word);
     }
 
     /**
@@ -67,13 +67,13 @@ final class ServerChildren implements AutoCloseable {
      */
     void verify() throws Exception {
         for (Child child : children) {
-            child.ask("stop");
+            child.request("stop");
         }
         await(
                 () -> {
                     Set<String> states = new TreeSet<>();
                     for (Child child : children) {
-                        String[] status = child.ask("status").split(" ", -1);
+                        String[] status = child.request("status").split(" ", -1);
                         states.add(status[2] + " " + status[3]);
                         states.add(status[3] + " " + status[2]);
                     }
@@ -82,12 +82,12 @@ final class ServerChildren implements AutoCloseable {
                 "all servers to apply the same last entry");
         Set<String> hashes = new TreeSet<>();
         for (Child child : children) {
-            hashes.add(child.ask("status").split(" ", -1)[4]);
+            hashes.add(child.request("status").split(" ", -1)[4]);
         }
         assertEquals(1, hashes.size(), "state hashes differ: " + hashes);
         for (String name : acknowledged) {
             for (Child child : children) {
-                assertEquals("has " + name + " true", child.ask("has " + name));
+                assertEquals("has " + name + " true", child.request("has " + name));
             }
         }
     }
@@ -118,7 +118,7 @@ final class ServerChildren implements AutoCloseable {
         private final int member;
         private final Process process;
         private final Writer in;
-        private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+        private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
         private final List<String> tail = new CopyOnWriteArrayList<>();
 
         private Child(int member, String classPath) throws IOException {
@@ -144,7 +144,7 @@ final class ServerChildren implements AutoCloseable {
                     hear(line);
                 }
             } catch (IOException e) {
-                answers.add("pipe broken: " + e);
+                responses.add("pipe broken: " + e);
             }
         }
 
@@ -155,17 +155,19 @@ final class ServerChildren implements AutoCloseable {
                     || line.startsWith("has ")
                     || line.startsWith("level ")
                     || line.equals("stopped")) {
-                answers.add(line);
+                responses.add(line);
             } else {
                 tail.add(line);
             }
         }
 
-        private String ask(String word) throws Exception {
+        private String request(String word) throws Exception {
             in.write(word + "\n");
             in.flush();
-            String answer = answers.poll(PATIENCE_S, TimeUnit.SECONDS);
-            return answer == null ? "no answer from server " + member + " to " + word + "; it said: " + tail : answer;
+            String response = responses.poll(TIMEOUT_S, TimeUnit.SECONDS);
+            return response == null
+                    ? "no answer from server " + member + " to " + word + "; it said: " + tail
+                    : response;
         }
 
         /** Sends SIGKILL. Earlier output is still in the pipe and is read to its end. */

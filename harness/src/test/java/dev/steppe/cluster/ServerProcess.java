@@ -86,7 +86,7 @@ public final class ServerProcess {
         ServerWorld.Network network = ServerWorld.Network.plaintextOnLoopback(
                 new TcpLoops("raft", real.clock(), real.entropy().get(), halt),
                 new TcpLoops("forward", real.clock(), real.entropy().get(), halt));
-        // Uses only the API of the first release, since this class also runs with its jar.
+        // Uses only the API of release e3bee49, since this class also runs with its jar.
         ServerWorld world = new ServerWorld(real.clock(), real.wallClock(), real.entropy(), halt, network, view -> {});
         server = RegionServer.open(config, world);
     }
@@ -121,9 +121,9 @@ public final class ServerProcess {
     private void register(String name) {
         Node node =
                 new Node(name, name, "dc1", "", new TreeMap<>(), new TreeMap<>(), new Resources(1_000, 1_000, 1_000));
-        GatewayMessage.Ask ask = new GatewayMessage.Propose(nextNumber, new Command.RegisterNodes(List.of(node)));
-        boolean taken = server.ask(ask, answer -> {
-            if (answer instanceof GatewayMessage.Accepted) {
+        GatewayMessage.Ask request = new GatewayMessage.Propose(nextNumber, new Command.RegisterNodes(List.of(node)));
+        boolean taken = server.ask(request, response -> {
+            if (response instanceof GatewayMessage.Accepted) {
                 out.println("ack " + name);
             }
             free.release();

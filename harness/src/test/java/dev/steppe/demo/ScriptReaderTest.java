@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a script may contain, and the sentences about what it may not. */
+/** What a script may contain, and the messages about what it may not. */
 final class ScriptReaderTest {
     private static RolloutScript read(String... lines) throws OperatingFault {
         return ScriptReader.read("a.txt", List.of(lines));
@@ -50,10 +50,10 @@ final class ScriptReaderTest {
                 "regions a;-> running|line 2: a step begins with what it does, such as 'wait -> successful'",
                 "regions a -> running|line 1: 'regions' describes the regions and has no output: leave out the arrow"
             })
-    void namesTheLineThatIsWrong(String lines, String sentence) {
+    void namesTheLineThatIsWrong(String lines, String message) {
         List<String> text = new ArrayList<>(List.of(lines.split(";")));
         OperatingFault fault = assertThrows(OperatingFault.class, () -> ScriptReader.read("a.txt", text));
-        String expected = "a.txt, " + sentence;
+        String expected = "a.txt, " + message;
         String actual = String.valueOf(fault.getMessage());
         assertEquals(expected, expected.endsWith("...") ? actual.substring(0, expected.length() - 3) + "..." : actual);
     }

@@ -74,7 +74,7 @@ final class SavedDocumentsTest {
                         """.getBytes(StandardCharsets.UTF_8)));
         assertEquals(
                 "TaskGroups[0].Count is \"1,000\"; it must be a whole number (line 1, column 51)",
-                refused.sentences().get(0));
+                refused.messages().get(0));
     }
 
     @ParameterizedTest

@@ -110,16 +110,16 @@ final class AgentProcessTest {
         clients.get(0).kill();
         RunningAgent again = agents.start("client-1").ready();
         JsonNode deployment = other.await(
-                "/v1/job/web/deployment", one -> !one.path("Status").asText().equals("running"));
+                "/v1/job/web/deployment", item -> !item.path("Status").asText().equals("running"));
         assertEquals("successful", deployment.path("Status").asText(), deployment.toString());
 
         assertEquals(nodes, other.await("/v1/nodes").findValuesAsText("ID"));
         // A task is running, and soon healthy, before its shell has written anything.
         Map<String, Long> processes = Eventually.value(this::processes, started -> started.size() >= TASKS);
         assertEquals(TASKS, processes.size(), "no task was replaced or started twice");
-        for (Map.Entry<String, Long> one : processes.entrySet()) {
-            assertTrue(ProcessHandle.of(one.getValue()).isPresent(), "the task goes on");
-            Eventually.passes(() -> assertEquals("up\n", output(other, one.getKey()), "any server passes logs on"));
+        for (Map.Entry<String, Long> entry : processes.entrySet()) {
+            assertTrue(ProcessHandle.of(entry.getValue()).isPresent(), "the task goes on");
+            Eventually.passes(() -> assertEquals("up\n", output(other, entry.getKey()), "any server passes logs on"));
         }
         again.stop();
         assertTrue(processes.values().stream()

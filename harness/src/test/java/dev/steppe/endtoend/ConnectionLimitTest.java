@@ -39,16 +39,16 @@ final class ConnectionLimitTest {
                     limits { http_max_conns = 2 }
                     """.formatted(LocalAgents.firstOf(2)));
             URI address = URI.create(agent.address());
-            try (Socket one = connect(address);
-                    Socket two = connect(address)) {
-                assertEquals("HTTP/1.1 200 OK", status(one));
-                assertEquals("HTTP/1.1 200 OK", status(two));
+            try (Socket first = connect(address);
+                    Socket second = connect(address)) {
+                assertEquals("HTTP/1.1 200 OK", status(first));
+                assertEquals("HTTP/1.1 200 OK", status(second));
                 for (int i = 0; i < 3; i++) {
                     try (Socket refused = connect(address)) {
                         assertEquals("HTTP/1.1 429 Too Many Requests", status(refused));
                     }
                 }
-                assertEquals("HTTP/1.1 200 OK", status(one), "open connections go on");
+                assertEquals("HTTP/1.1 200 OK", status(first), "open connections go on");
             }
             // The agent notices the end of a connection a little later.
             Eventually.equal("HTTP/1.1 200 OK", () -> {
@@ -70,7 +70,7 @@ final class ConnectionLimitTest {
         return new Socket(address.getHost(), address.getPort());
     }
 
-    /** The first line of the answer to a request. */
+    /** The first line of the response to a request. */
     private static String status(Socket socket) throws IOException {
         socket.getOutputStream()
                 .write("GET /v1/regions HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ten thousand connections to one agent, half of them with a read that waits. */
+/** Ten thousand connections to one agent, half of them with a blocking query. */
 @Tag("campaign")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
@@ -92,7 +92,7 @@ final class HeldConnectionsTest {
                 ("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** The beginning of the next answer. */
+    /** The beginning of the next response. */
     private static String answer(SocketChannel channel) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(OK.length());
         while (bytes.hasRemaining() && channel.read(bytes) >= 0) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class InstalledRegionTest {
     private static final String NOMAD = System.getProperty("nomad.cli", "");
     private static final String ENGINE = System.getProperty("container.engine", "");
-    private static final long PATIENCE_SECONDS = 300;
+    private static final long TIMEOUT_SECONDS = 300;
     private static final int COUNT = 6;
 
     private static final String JOB = """
@@ -104,7 +104,7 @@ final class InstalledRegionTest {
         builder.environment().put("NOMAD_ADDR", address);
         Process process = builder.start();
         process.getOutputStream().close();
-        boolean hasEnded = process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        boolean hasEnded = process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         process.destroyForcibly();
         assertTrue(hasEnded, () -> line + " does not end");
         return process.exitValue();
@@ -120,7 +120,7 @@ final class InstalledRegionTest {
         return output();
     }
 
-    /** Submits again if a server cannot say what became of the job, as its answer demands. */
+    /** Submits again if a server cannot say what became of the job, as its response demands. */
     private void submit(String line) throws IOException, InterruptedException {
         while (nomad(line) != 0) {
             assertTrue(output().contains("the outcome is not known"), output());

@@ -24,7 +24,7 @@ final class JoiningServerTest {
 
     private static String server(int id, int first, Path keys) {
         String members = IntStream.rangeClosed(1, id)
-                .mapToObj(one -> "\"" + one + "\" = \"127.0.0.1:" + (first + 2 * (one - 1)) + "\"")
+                .mapToObj(memberId -> "\"" + memberId + "\" = \"127.0.0.1:" + (first + 2 * (memberId - 1)) + "\"")
                 .collect(Collectors.joining(", "));
         return """
                 server {
@@ -43,19 +43,19 @@ final class JoiningServerTest {
         VariableKeys.create(keys);
         try (LocalAgents agents = new LocalAgents(directory)) {
             int first = LocalAgents.firstOf(6);
-            AgentProcess one = agents.start("one", server(1, first, keys));
-            ApiClient client = LocalAgents.ready(one);
+            AgentProcess process = agents.start("one", server(1, first, keys));
+            ApiClient client = LocalAgents.ready(process);
             client.write("/v1/var/kept", "{\"Items\": {\"name\": \"value\"}}");
-            AgentProcess last = one;
+            AgentProcess last = process;
             for (int id = 2; id <= 3; id++) {
                 last = agents.start("server-" + id, server(id, first, keys));
-                add(one, id, "127.0.0.1:" + (first + 2 * (id - 1)));
+                add(process, id, "127.0.0.1:" + (first + 2 * (id - 1)));
             }
             ApiClient other = LocalAgents.ready(last);
             other.await(
                     "/v1/operator/raft/configuration",
                     found -> found.path("Servers").size() == 3);
-            agents.end(one);
+            agents.end(process);
             String gone = "127.0.0.1:" + first;
             other.await("/v1/status/leader", leader -> !List.of("", gone).contains(leader.asText()));
             assertEquals("value", other.await("/v1/var/kept").at("/Items/name").asText());

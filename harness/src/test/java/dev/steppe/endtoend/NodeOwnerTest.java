@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A machine's certificate speaks for its own node only. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class NodeOwnerTest {
-    private static final long PATIENCE_MS = 30_000;
+    private static final long TIMEOUT_MS = 30_000;
 
     private static final String JOB = """
             {"ID": "j", "TaskGroups": [{"Name": "g", "Tasks": [
@@ -87,31 +87,32 @@ final class NodeOwnerTest {
                     TcpConfig.defaults("forward"),
                     TlsCredentials.open(pem("client-" + number), world.wallClock()),
                     refusal -> {});
-            servers = GatewayClient.of("client" + number, List.of(server), transport, world.clock(), PATIENCE_MS);
+            servers = GatewayClient.of("client" + number, List.of(server), transport, world.clock(), TIMEOUT_MS);
             servers.onStart();
         }
 
-        Answer ask(LongFunction<Ask> ask) {
-            CompletableFuture<Answer> answer = new CompletableFuture<>();
-            servers.ask(ask, answer::complete);
+        Answer request(LongFunction<Ask> request) {
+            CompletableFuture<Answer> response = new CompletableFuture<>();
+            servers.request(request, response::complete);
             Eventually.holds("the servers respond", () -> {
                 servers.doWork();
-                return answer.isDone();
+                return response.isDone();
             });
-            return answer.join();
+            return response.join();
         }
 
-        void assertRefused(LongFunction<Ask> ask) {
+        void assertRefused(LongFunction<Ask> request) {
             assertEquals(
                     "node n1 belongs to client 1, and this is the certificate of client 2: use that of client 1, or"
                             + " begin with an empty data directory",
-                    assertInstanceOf(GatewayMessage.Refused.class, ask(ask)).sentence());
+                    assertInstanceOf(GatewayMessage.Refused.class, request(request))
+                            .sentence());
         }
 
         void assertRefused(RefusalCode code, LongFunction<Ask> request) {
             assertEquals(
                     code,
-                    assertInstanceOf(GatewayMessage.Refused.class, ask(request))
+                    assertInstanceOf(GatewayMessage.Refused.class, request(request))
                             .refusal()
                             .code());
         }
@@ -172,8 +173,8 @@ final class NodeOwnerTest {
     private AllocationId placed(AgentProcess server, Machine machine) throws Exception {
         assertEquals(200, status("operator", server, "{\"Job\": " + JOB + "}"));
         Answer assigned = Eventually.value(
-                () -> machine.ask(id -> new GatewayMessage.Sync(id, List.of("n1"))),
-                answer -> answer instanceof GatewayMessage.Assigned found
+                () -> machine.request(id -> new GatewayMessage.Sync(id, List.of("n1"))),
+                response -> response instanceof GatewayMessage.Assigned found
                         && !found.assignments().isEmpty());
         return ((GatewayMessage.Assigned) assigned).assignments().get(0).id();
     }
@@ -193,7 +194,7 @@ final class NodeOwnerTest {
         try (AgentProcess serving = server(ports.get(1), ports.get(0), "");
                 Machine first = new Machine(1, address);
                 Machine second = new Machine(2, address)) {
-            assertInstanceOf(GatewayMessage.Accepted.class, first.ask(register("n1", ofFirst)), serving.address());
+            assertInstanceOf(GatewayMessage.Accepted.class, first.request(register("n1", ofFirst)), serving.address());
             second.assertRefused(register("n1", ofFirst));
             second.assertRefused(register("n1", Map.of()));
             second.assertRefused(id -> new GatewayMessage.Renew(id, List.of("n1")));
@@ -202,11 +203,11 @@ final class NodeOwnerTest {
             second.assertRefused(id -> new GatewayMessage.Watch(id, "n1", 0));
             second.assertRefused(id -> new GatewayMessage.Propose(id, new Command.ReportAllocations("n1", List.of())));
             assertInstanceOf(
-                    GatewayMessage.Renewed.class, first.ask(id -> new GatewayMessage.Renew(id, List.of("n1"))));
+                    GatewayMessage.Renewed.class, first.request(id -> new GatewayMessage.Renew(id, List.of("n1"))));
 
             AllocationId placed = placed(serving, first);
             second.assertRefused(id -> new GatewayMessage.ReadSpec(id, placed));
-            assertInstanceOf(GatewayMessage.Spec.class, first.ask(id -> new GatewayMessage.ReadSpec(id, placed)));
+            assertInstanceOf(GatewayMessage.Spec.class, first.request(id -> new GatewayMessage.ReadSpec(id, placed)));
 
             Job job = job();
             first.assertRefused(RefusalCode.FORBIDDEN_TO_NODES, id -> new GatewayMessage.Submit(id, job, -1, 0));
@@ -216,9 +217,9 @@ final class NodeOwnerTest {
             assertEquals(403, status("client-1", serving, "{\"Job\": " + JOB + "}"));
 
             // A program that names no client goes on, as the owner of its node.
-            assertInstanceOf(GatewayMessage.Accepted.class, first.ask(register("old", Map.of())));
+            assertInstanceOf(GatewayMessage.Accepted.class, first.request(register("old", Map.of())));
             assertInstanceOf(
-                    GatewayMessage.Renewed.class, first.ask(id -> new GatewayMessage.Renew(id, List.of("old"))));
+                    GatewayMessage.Renewed.class, first.request(id -> new GatewayMessage.Renew(id, List.of("old"))));
             second.assertRefused(RefusalCode.NODE_OF_OTHER_CLIENT, id -> new GatewayMessage.Renew(id, List.of("old")));
         }
     }

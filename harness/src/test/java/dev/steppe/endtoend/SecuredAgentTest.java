@@ -154,14 +154,14 @@ final class SecuredAgentTest {
         assertEquals(List.of(), halts.halts());
     }
 
-    /** The answer as soon as it has a value at a place. */
+    /** The response as soon as it has a value at a place. */
     private static JsonNode await(OperatorClient operator, String path, String place, String value) {
         return Eventually.value(
                 () -> MAPPER.readTree(operator.get(path).body()),
                 found -> found.at(place).asText().equals(value));
     }
 
-    /** A read that waits goes on, and new connections meet the new certificate. */
+    /** A blocking query goes on, and new connections meet the new certificate. */
     private void renewsCertificates(
             AgentProcess serving, CertificateAuthority authority, OperatorClient operator, List<String> hosts)
             throws Exception {

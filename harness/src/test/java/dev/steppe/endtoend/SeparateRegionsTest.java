@@ -65,10 +65,12 @@ final class SeparateRegionsTest {
         int first = LocalAgents.firstOf(4);
         List<Integer> http = PortReservations.reservePairs(2);
         try (LocalAgents agents = new LocalAgents(directory)) {
-            AgentProcess one = agents.start("east", http.get(0), region("east", first, "west", first + 2, http.get(1)));
-            AgentProcess two = agents.start("west", http.get(1), region("west", first + 2, "east", first, http.get(0)));
-            ApiClient east = LocalAgents.ready(one);
-            ApiClient west = LocalAgents.ready(two);
+            AgentProcess left =
+                    agents.start("east", http.get(0), region("east", first, "west", first + 2, http.get(1)));
+            AgentProcess right =
+                    agents.start("west", http.get(1), region("west", first + 2, "east", first, http.get(0)));
+            ApiClient east = LocalAgents.ready(left);
+            ApiClient west = LocalAgents.ready(right);
             assertEquals(List.of("east", "west"), texts(west.read("/v1/regions")));
             assertEquals(
                     "127.0.0.1:" + first,
@@ -92,7 +94,7 @@ final class SeparateRegionsTest {
                 east.await(
                         "/v1/job/shop/allocations?region=" + region, ApiClient.allRowsHave("ClientStatus", "complete"));
             }
-            agents.end(two);
+            agents.end(right);
             Eventually.equal(
                     List.of("server-1.east alive", "server-1.west failed"),
                     () -> members(east.read("/v1/agent/members").path("Members")));

@@ -15,8 +15,8 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.place.PlaceAnswer;
 import dev.steppe.place.PlaceDocument;
+import dev.steppe.place.PlaceResult;
 import dev.steppe.place.WorldPlanning;
 import dev.steppe.place.world.World;
 import dev.steppe.place.world.WorldReader;
@@ -62,18 +62,18 @@ final class JobTrial {
         assertTrue(problems.size() <= PROBLEMS_MAX);
         for (DocumentProblem problem : problems) {
             String subject = problem.field().isEmpty() ? "The document" : problem.field();
-            assertTrue(problem.sentence().startsWith(subject + " "), problem::sentence);
-            assertTrue(problem.sentence().length() > subject.length() + " (line 1, column 1)".length());
+            assertTrue(problem.message().startsWith(subject + " "), problem::message);
+            assertTrue(problem.message().length() > subject.length() + " (line 1, column 1)".length());
         }
     }
 
     private static void isPlanned(Job job) throws OperatingFault {
         World world = with(job);
-        PlaceAnswer answer = WorldPlanning.answer(world, true);
-        assertTrue(new PlaceDocument(world, answer).text().length() > 0);
+        PlaceResult result = WorldPlanning.result(world, true);
+        assertTrue(new PlaceDocument(world, result).text().length() > 0);
         TreeMap<String, Resources> free = new TreeMap<>();
         world.nodes().forEach(node -> free.put(node.node().id(), node.node().capacity()));
-        for (PlaceAnswer.Placement placement : answer.placements()) {
+        for (PlaceResult.Placement placement : result.placements()) {
             Allocation row = placement.row();
             Resources left = free.get(row.nodeId());
             Resources taken = job.group(row.slot().group()).orElseThrow().resources();
@@ -83,11 +83,11 @@ final class JobTrial {
             free.put(row.nodeId(), rest);
         }
         int queued =
-                answer.queued().values().stream().mapToInt(Integer::intValue).sum();
+                result.queued().values().stream().mapToInt(Integer::intValue).sum();
         if (!job.type().isOnEveryNode() && !job.lineage().isParent()) {
-            assertEquals(job.totalCount(), answer.placements().size() + queued, "placed or waiting");
+            assertEquals(job.totalCount(), result.placements().size() + queued, "placed or waiting");
         }
-        assertTrue(queued == 0 || !answer.isComplete(), "who waits is told why");
+        assertTrue(queued == 0 || !result.isComplete(), "who waits is told why");
     }
 
     /** The fleet with this job, just registered. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Arbitrary bytes as the world of {@code steppe place}: rejected with a sentence, or answered, and twice in the same
+ * Arbitrary bytes as the world of {@code steppe place}: rejected with a message, or answered, and twice in the same
  * way.
  *
  * <p>To fuzz: {@code JAZZER_FUZZ=1 mvn -pl harness -am test -Dtest=WorldDocumentFuzzTest
@@ -33,14 +33,14 @@ final class WorldDocumentFuzzTest {
             assertFalse(String.valueOf(refusal.getMessage()).isBlank());
             return;
         }
-        String answer;
+        String response;
         try {
-            answer = new PlaceDocument(world, WorldPlanning.answer(world, true)).text();
+            response = new PlaceDocument(world, WorldPlanning.result(world, true)).text();
         } catch (OperatingFault contradiction) {
             assertFalse(String.valueOf(contradiction.getMessage()).isBlank());
             return;
         }
-        assertEquals("steppe/place/v1", MAPPER.readTree(answer).path("schema").asText());
-        assertEquals(answer, new PlaceDocument(world, WorldPlanning.answer(world, true)).text(), "asked again");
+        assertEquals("steppe/place/v1", MAPPER.readTree(response).path("schema").asText());
+        assertEquals(response, new PlaceDocument(world, WorldPlanning.result(world, true)).text(), "asked again");
     }
 }

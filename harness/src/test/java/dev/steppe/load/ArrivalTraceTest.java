@@ -55,8 +55,8 @@ final class ArrivalTraceTest {
         assertRefused(" has no line that names its columns: write seconds", "0,1\n2,3\n");
     }
 
-    private void assertRefused(String sentence, String text) {
+    private void assertRefused(String message, String text) {
         OperatingFault fault = assertThrows(OperatingFault.class, () -> read(text));
-        assertTrue(String.valueOf(fault.getMessage()).contains(sentence), fault::getMessage);
+        assertTrue(String.valueOf(fault.getMessage()).contains(message), fault::getMessage);
     }
 }

@@ -77,11 +77,11 @@ final class GpuReplayTest {
         assertEquals(PodArrivals.of(trace, 130, 9), PodArrivals.of(trace, 130, 9));
         assertNotEquals(PodArrivals.of(trace, 130, 9), PodArrivals.of(trace, 130, 10));
         for (int percent : new int[] {20, 130}) {
-            long askedMilli = PodArrivals.of(trace, percent, 9).stream()
+            long requestedMilli = PodArrivals.of(trace, percent, 9).stream()
                     .mapToLong(GpuTrace.Pod::wantedMilli)
                     .sum();
             long wantedMilli = trace.totalMilli() * percent / 100;
-            assertTrue(Math.abs(wantedMilli - askedMilli) <= 16 * GpuTrace.WHOLE, percent + " %");
+            assertTrue(Math.abs(wantedMilli - requestedMilli) <= 16 * GpuTrace.WHOLE, percent + " %");
         }
     }
 

@@ -104,10 +104,10 @@ final class VmReplayTest {
                     300,0,b,46,0 | 300,0,b,1,0   | line 2: duration_bin is '46'; write a whole number from 0 to 45
                     300,0,b,1,0  | 300,0,b,1,yes | line 3: censored is 'yes'; write a whole number from 0 to 1
                     """)
-    void namesTheLineThatItCannotRead(String one, String other, String sentence) throws IOException {
-        Path table = write("wrong.csv", "time_s,batch_id,flavor,duration_bin,censored\n" + one + "\n" + other + "\n");
+    void namesTheLineThatItCannotRead(String left, String right, String message) throws IOException {
+        Path table = write("wrong.csv", "time_s,batch_id,flavor,duration_bin,censored\n" + left + "\n" + right + "\n");
         OperatingFault fault = assertThrows(OperatingFault.class, () -> replay(List.of(table), 2, 1));
-        assertTrue(String.valueOf(fault.getMessage()).contains("wrong.csv " + sentence), fault::getMessage);
+        assertTrue(String.valueOf(fault.getMessage()).contains("wrong.csv " + message), fault::getMessage);
     }
 
     @Test
@@ -118,10 +118,10 @@ final class VmReplayTest {
         assertRefused("x".repeat(100_000), "has no line that names its columns");
     }
 
-    private void assertRefused(String text, String sentence) throws IOException {
+    private void assertRefused(String text, String message) throws IOException {
         Path table = write("none.csv", text);
         OperatingFault fault = assertThrows(OperatingFault.class, () -> replay(List.of(table), 2, 1));
-        assertTrue(String.valueOf(fault.getMessage()).contains("none.csv " + sentence), fault::getMessage);
+        assertTrue(String.valueOf(fault.getMessage()).contains("none.csv " + message), fault::getMessage);
     }
 
     @Test

@@ -21,7 +21,7 @@ public interface HaltSwitch {
      * A server has stopped permanently.
      *
      * @param exitCode {@link #BROKEN} or {@link #FAULT}: the exit code of the process if it is to end
-     * @param message a plain message that states what happened and where
+     * @param message what happened and where
      * @param cause what was thrown
      */
     void halt(int exitCode, String message, Throwable cause);

@@ -22,6 +22,6 @@ public interface FrameSink {
     /** Receives one frame with a correct checksum; the bytes are valid during the call only. */
     Verdict onFrame(byte kind, DirectBuffer buffer, int offset, int length);
 
-    /** The stream violates the frame format; no further calls follow. {@code message} is a message for people. */
+    /** The stream violates the frame format; no further calls follow. {@code message} is written for people. */
     void onBadFrame(String message);
 }

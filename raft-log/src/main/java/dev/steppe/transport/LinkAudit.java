@@ -18,7 +18,7 @@ public interface LinkAudit {
      * @param lane the lane on which it happened
      * @param address the remote address
      * @param cause the kind, for counting
-     * @param sentence a plain message
+     * @param sentence the reason, for people
      * @param fingerprint SHA-256 of the peer's certificate, 64 hexadecimal digits; empty if it showed none
      */
     record Refusal(String lane, String address, Cause cause, String sentence, String fingerprint) {

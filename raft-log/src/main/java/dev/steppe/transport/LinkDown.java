@@ -4,7 +4,7 @@ package dev.steppe.transport;
  * Why a link ended.
  *
  * @param cause the kind, for counting
- * @param sentence a plain message for people
+ * @param sentence the reason, for people
  */
 public record LinkDown(Cause cause, String sentence) {
     /** Kinds of causes. */

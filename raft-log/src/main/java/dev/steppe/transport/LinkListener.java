@@ -35,7 +35,7 @@ public interface LinkListener {
      * protocol. A dialled address is tried again afterwards.
      *
      * @param address the remote address, as far as it is known
-     * @param message a plain message
+     * @param message the reason, for people
      */
     void onRefused(String address, String message);
 

@@ -35,7 +35,7 @@ final class Killers {
     }
 
     /**
-     * What is wrong with {@code mutants}, which lie in {@code mutantFolder}, and their killers, a sentence each: a
+     * What is wrong with {@code mutants}, which lie in {@code mutantFolder}, and their killers, one message each: a
      * mutant that survives, a killer that fails without any mistake. Nothing if all is well.
      */
     static List<String> complaints(Path mutantFolder, List<Mutant> mutants) throws IOException, InterruptedException {

@@ -41,7 +41,7 @@ public final class LoopDisk implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(lastResort);
     }
 
-    /** An empty one, mounted; skips the test with a sentence where that is not possible. */
+    /** An empty one, mounted; skips the test with a message where that is not possible. */
     public static LoopDisk create(Path parent) throws IOException {
         SystemTools.need("mkfs.ext4", "mount", "umount", "fsfreeze", "cp", "truncate");
         Path memory = Path.of("/dev/shm");
@@ -104,8 +104,8 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     /**
-     * Lets the file system find an error of its own, which makes it read only at once; skips the test with a sentence
-     * if that is impossible.
+     * Lets the file system find an error of its own, which makes it read only at once; skips the test with a message if
+     * that is impossible.
      */
     public void denyWrites() throws IOException {
         String device = SystemTools.output("findmnt", "-n", "-o", "SOURCE", mountPoint.toString())

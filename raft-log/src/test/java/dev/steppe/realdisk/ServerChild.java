@@ -32,7 +32,7 @@ public final class ServerChild implements AutoCloseable {
     private final Thread reader;
     private final AcknowledgedEntries acknowledged;
     private final Path errorFolder;
-    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
     private final NavigableMap<Long, Long> window = new ConcurrentSkipListMap<>();
     private final List<String> tail = new ArrayList<>();
     private final AtomicInteger ackCount = new AtomicInteger();
@@ -100,7 +100,7 @@ public final class ServerChild implements AutoCloseable {
                 onLine(line);
             }
         } catch (IOException e) {
-            answers.add("pipe broken: " + e);
+            responses.add("pipe broken: " + e);
         }
     }
 
@@ -120,7 +120,7 @@ public final class ServerChild implements AutoCloseable {
             case "full" -> fullCount.incrementAndGet();
             case "space" -> spaceCount.incrementAndGet();
             case "read" -> readCount.incrementAndGet();
-            case "status" -> answers.add(line);
+            case "status" -> responses.add(line);
             case "entry" -> window.put(Long.parseLong(words[1]), Long.parseLong(words[2]));
             default -> {
                 synchronized (tail) {
@@ -214,9 +214,9 @@ public final class ServerChild implements AutoCloseable {
 
     private String[] request(String word) throws InterruptedException {
         send(word);
-        String answer = answers.poll(60, TimeUnit.SECONDS);
-        assertTrue(answer != null && answer.startsWith("status "), () -> "no status; it said: " + words());
-        return answer.split(" ", -1);
+        String response = responses.poll(60, TimeUnit.SECONDS);
+        assertTrue(response != null && response.startsWith("status "), () -> "no status; it said: " + words());
+        return response.split(" ", -1);
     }
 
     /** Lets it close its server; it must end well. The last commands of its state. */

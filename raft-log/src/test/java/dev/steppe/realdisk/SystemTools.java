@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Assumptions;
 
 /** Programs of the system, and waiting for what other processes do. */
 public final class SystemTools {
-    private static final long PATIENCE_S = 120;
+    private static final long TIMEOUT_S = 120;
 
     private SystemTools() {}
 
-    /** Skips the test, with a sentence, where one of {@code programs} is missing. */
+    /** Skips the test, with a message, where one of {@code programs} is missing. */
     public static void need(String... programs) {
         for (String program : programs) {
             boolean isThere = exitCode("which", program) == 0;
@@ -44,7 +44,7 @@ public final class SystemTools {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            assertTrue(process.waitFor(PATIENCE_S, TimeUnit.SECONDS), () -> "hangs: " + List.of(command));
+            assertTrue(process.waitFor(TIMEOUT_S, TimeUnit.SECONDS), () -> "hangs: " + List.of(command));
             return process.exitValue();
         } catch (IOException noSuchProgram) {
             return 127;
@@ -59,9 +59,9 @@ public final class SystemTools {
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    public static void print(String sentence) {
-        if (!sentence.isEmpty()) {
-            System.out.println("real disk: " + sentence);
+    public static void print(String message) {
+        if (!message.isEmpty()) {
+            System.out.println("real disk: " + message);
         }
     }
 }

@@ -138,15 +138,15 @@ class ByteMailboxTest {
 
     @Test
     void raisesItsSignalForEveryKindOfOffer() {
-        AtomicInteger answerCount = new AtomicInteger();
+        AtomicInteger responseCount = new AtomicInteger();
         WakeupSignal signal = new WakeupSignal();
-        signal.onRaised(answerCount::incrementAndGet);
+        signal.onRaised(responseCount::incrementAndGet);
         ByteMailbox box = new ByteMailbox(4096, signal);
         UnsafeBuffer message = new UnsafeBuffer(new byte[8]);
         box.offer(1, message, 0, 8);
         signal.clear();
         box.offer(1, 2, 3, message, 0, 8);
-        assertEquals(2, answerCount.get());
+        assertEquals(2, responseCount.get());
     }
 
     @Test

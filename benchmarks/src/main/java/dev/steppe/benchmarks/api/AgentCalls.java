@@ -24,14 +24,14 @@ final class AgentCalls {
         return address;
     }
 
-    /** An answer with the index of what it shows. */
+    /** A response with the index of what it shows. */
     record Reply(String text, long index) {}
 
     Reply get(String path) throws IOException, InterruptedException {
         return send("GET", path, "");
     }
 
-    /** Returns the answer with the log entry of the change. */
+    /** Returns the response with the log entry of the change. */
     Reply put(String path, String body) throws IOException, InterruptedException {
         return send("PUT", path, body);
     }

@@ -28,15 +28,15 @@ final class OpenConnections implements AutoCloseable {
         this.address = new InetSocketAddress(uri.getHost(), uri.getPort());
     }
 
-    /** Opens a connection that asks for nothing. */
+    /** Opens a connection that sends no request. */
     void open() throws IOException {
         SocketChannel channel = SocketChannel.open(address);
         channel.configureBlocking(false);
         channel.register(selector, 0);
     }
 
-    /** Opens a connection and sends a request whose answer may take long. */
-    void ask(String path) throws IOException {
+    /** Opens a connection and sends a request whose response may take long. */
+    void sendRequest(String path) throws IOException {
         SocketChannel channel = SocketChannel.open(address);
         String request = "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n";
         channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.US_ASCII))); // Shorter than any buffer.
@@ -44,12 +44,12 @@ final class OpenConnections implements AutoCloseable {
         channel.register(selector, SelectionKey.OP_READ, new Reply());
     }
 
-    /** What has arrived of an answer. */
+    /** What has arrived of a response. */
     private static final class Reply {
         private final StringBuilder head = new StringBuilder();
         private long missingBytes = -1;
 
-        /** Whether the answer is whole with these bytes. */
+        /** Whether the response is whole with these bytes. */
         private boolean take(ByteBuffer bytes) {
             while (missingBytes < 0 && bytes.hasRemaining()) {
                 head.append((char) bytes.get());
@@ -63,10 +63,10 @@ final class OpenConnections implements AutoCloseable {
         }
     }
 
-    /** How many whole answers arrive before {@code count} have, or nothing comes for {@code patienceMs}. */
-    int receive(int count, long patienceMs) throws IOException {
+    /** How many whole responses arrive before {@code count} have, or nothing comes for {@code timeoutMs}. */
+    int receive(int count, long timeoutMs) throws IOException {
         int received = 0;
-        while (received < count && selector.select(patienceMs) > 0) {
+        while (received < count && selector.select(timeoutMs) > 0) {
             for (Iterator<SelectionKey> keys = selector.selectedKeys().iterator(); keys.hasNext(); ) {
                 SelectionKey key = keys.next();
                 keys.remove();

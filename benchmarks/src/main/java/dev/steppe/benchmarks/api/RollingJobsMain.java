@@ -8,7 +8,7 @@ import java.util.Locale;
  * time, until it is ended. Meanwhile {@code wrk} can read.
  *
  * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.api.RollingJobsMain [ADDRESS]}, with an
- * agent as for {@link HeldReadsMain}.
+ * agent as for {@link BlockingQueriesMain}.
  */
 public final class RollingJobsMain {
     private static final int JOB_COUNT = 20;
@@ -18,7 +18,7 @@ public final class RollingJobsMain {
 
     /** Takes the address of the agent. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        AgentCalls agent = new AgentCalls(arguments.length == 0 ? HeldReadsMain.ADDRESS : arguments[0]);
+        AgentCalls agent = new AgentCalls(arguments.length == 0 ? BlockingQueriesMain.ADDRESS : arguments[0]);
         long version = System.currentTimeMillis(); // Another one than those that the agent may have.
         roll(agent, JOB_COUNT, version);
         System.out.println("all jobs run; new versions follow");

@@ -38,14 +38,14 @@ public final class BestFitLoop {
     }
 
     /** The best node by the formula, or -1; {@code isClassUsable} is indexed by node class. */
-    public int bestByPower(int askCpu, int askMemory, int askDisk, boolean[] isClassUsable) {
+    public int bestByPower(int requestedCpu, int requestedMemory, int requestedDisk, boolean[] isClassUsable) {
         int best = -1;
         double bestScore = -1;
         for (int i = 0; i < nodes.freeCpu.length; i++) {
-            if (!isClassUsable[nodes.nodeClass[i]] || !fits(i, askCpu, askMemory, askDisk)) {
+            if (!isClassUsable[nodes.nodeClass[i]] || !fits(i, requestedCpu, requestedMemory, requestedDisk)) {
                 continue;
             }
-            double score = scoreByPower(i, askCpu, askMemory);
+            double score = scoreByPower(i, requestedCpu, requestedMemory);
             if (score > bestScore) {
                 bestScore = score;
                 best = i;
@@ -55,16 +55,16 @@ public final class BestFitLoop {
     }
 
     /** The best node by the table, or -1; {@code isClassUsable} is indexed by node class. */
-    public int bestByTable(int askCpu, int askMemory, int askDisk, boolean[] isClassUsable) {
+    public int bestByTable(int requestedCpu, int requestedMemory, int requestedDisk, boolean[] isClassUsable) {
         int best = -1;
         double bestScore = -1;
         for (int i = 0; i < nodes.freeCpu.length; i++) {
-            if (!isClassUsable[nodes.nodeClass[i]] || !fits(i, askCpu, askMemory, askDisk)) {
+            if (!isClassUsable[nodes.nodeClass[i]] || !fits(i, requestedCpu, requestedMemory, requestedDisk)) {
                 continue;
             }
             double score = 20
-                    - powers[step(nodes.freeCpu[i] - askCpu, nodes.capacityCpu[i])]
-                    - powers[step(nodes.freeMemory[i] - askMemory, nodes.capacityMemory[i])];
+                    - powers[step(nodes.freeCpu[i] - requestedCpu, nodes.capacityCpu[i])]
+                    - powers[step(nodes.freeMemory[i] - requestedMemory, nodes.capacityMemory[i])];
             if (score > bestScore) {
                 bestScore = score;
                 best = i;
@@ -74,14 +74,16 @@ public final class BestFitLoop {
     }
 
     /** The score of node {@code i} by the formula, 0..18. */
-    public double scoreByPower(int i, int askCpu, int askMemory) {
-        double leftCpu = (double) (nodes.freeCpu[i] - askCpu) / nodes.capacityCpu[i];
-        double leftMemory = (double) (nodes.freeMemory[i] - askMemory) / nodes.capacityMemory[i];
+    public double scoreByPower(int i, int requestedCpu, int requestedMemory) {
+        double leftCpu = (double) (nodes.freeCpu[i] - requestedCpu) / nodes.capacityCpu[i];
+        double leftMemory = (double) (nodes.freeMemory[i] - requestedMemory) / nodes.capacityMemory[i];
         return 20 - (Math.pow(10, leftCpu) + Math.pow(10, leftMemory));
     }
 
-    private boolean fits(int i, int askCpu, int askMemory, int askDisk) {
-        return askCpu <= nodes.freeCpu[i] && askMemory <= nodes.freeMemory[i] && askDisk <= nodes.freeDisk[i];
+    private boolean fits(int i, int requestedCpu, int requestedMemory, int requestedDisk) {
+        return requestedCpu <= nodes.freeCpu[i]
+                && requestedMemory <= nodes.freeMemory[i]
+                && requestedDisk <= nodes.freeDisk[i];
     }
 
     private static int step(int left, int capacity) {

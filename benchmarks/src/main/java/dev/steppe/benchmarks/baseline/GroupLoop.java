@@ -64,14 +64,14 @@ public final class GroupLoop {
     }
 
     /** Places {@code count} allocations; returns how many found a node. */
-    public int place(int count, int askCpu, int askMemory, int askDisk, Preference preference) {
+    public int place(int count, int requestedCpu, int requestedMemory, int requestedDisk, Preference preference) {
         int placed = 0;
         for (int i = 0; i < count; i++) {
-            int best = best(count, askCpu, askMemory, askDisk, preference);
+            int best = best(count, requestedCpu, requestedMemory, requestedDisk, preference);
             if (best >= 0) {
-                freeCpu[best] -= askCpu;
-                freeMemory[best] -= askMemory;
-                freeDisk[best] -= askDisk;
+                freeCpu[best] -= requestedCpu;
+                freeMemory[best] -= requestedMemory;
+                freeDisk[best] -= requestedDisk;
                 own[best]++;
                 ownOfValue[valueOf[best]]++;
                 placed++;
@@ -80,7 +80,7 @@ public final class GroupLoop {
         return placed;
     }
 
-    private int best(int count, int askCpu, int askMemory, int askDisk, Preference preference) {
+    private int best(int count, int requestedCpu, int requestedMemory, int requestedDisk, Preference preference) {
         int least = Integer.MAX_VALUE;
         int most = 0;
         for (int there : ownOfValue) {
@@ -90,15 +90,15 @@ public final class GroupLoop {
         int best = -1;
         double bestScore = Double.NEGATIVE_INFINITY;
         for (int i : usable) {
-            boolean isOption = askCpu <= freeCpu[i]
-                    && askMemory <= freeMemory[i]
-                    && askDisk <= freeDisk[i]
+            boolean isOption = requestedCpu <= freeCpu[i]
+                    && requestedMemory <= freeMemory[i]
+                    && requestedDisk <= freeDisk[i]
                     && (own[i] == 0 || preference != Preference.DISTINCT_HOSTS);
             if (isOption) {
                 double boost = preference == Preference.SPREAD
                         ? evenness(ownOfValue[valueOf[i]], least, most)
                         : preference == Preference.AFFINITY && valueOf[i] == 0 ? 1 : 0;
-                double score = score(i, count, fullness(i, askCpu, askMemory), boost);
+                double score = score(i, count, fullness(i, requestedCpu, requestedMemory), boost);
                 if (score > bestScore) {
                     bestScore = score;
                     best = i;
@@ -133,10 +133,10 @@ public final class GroupLoop {
         return least == most ? -1 : (double) (most - least) / least;
     }
 
-    private double fullness(int i, int askCpu, int askMemory) {
+    private double fullness(int i, int requestedCpu, int requestedMemory) {
         return (20
-                        - powers[step(freeCpu[i] - askCpu, nodes.capacityCpu[i])]
-                        - powers[step(freeMemory[i] - askMemory, nodes.capacityMemory[i])])
+                        - powers[step(freeCpu[i] - requestedCpu, nodes.capacityCpu[i])]
+                        - powers[step(freeMemory[i] - requestedMemory, nodes.capacityMemory[i])])
                 / SCORE_MAX;
     }
 

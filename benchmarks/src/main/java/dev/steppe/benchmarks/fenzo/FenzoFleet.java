@@ -41,8 +41,10 @@ public final class FenzoFleet implements AutoCloseable {
         scheduler.scheduleOnce(List.of(), offers);
         for (int i = 0; i < nodeCount; i++) {
             String host = view.nodeAt(i).node().id();
-            for (Allocation one : view.liveAllocationsOn(i)) {
-                scheduler.getTaskAssigner().call(new FenzoTask(one.id().toString(), one.resources(), Set.of()), host);
+            for (Allocation allocation : view.liveAllocationsOn(i)) {
+                scheduler
+                        .getTaskAssigner()
+                        .call(new FenzoTask(allocation.id().toString(), allocation.resources(), Set.of()), host);
             }
         }
     }

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /** The resources of one allocation, in the units of {@link NodeOffer}. Immutable. */
 public final class FenzoTask implements TaskRequest {
     private final String id;
-    private final Resources ask;
+    private final Resources demand;
     private final List<ConstraintEvaluator> constraints;
 
     /** A task that may only run on {@code hosts}; on any if that is empty. */
-    public FenzoTask(String id, Resources ask, Set<String> hosts) {
+    public FenzoTask(String id, Resources demand, Set<String> hosts) {
         this.id = id;
-        this.ask = ask;
+        this.demand = demand;
         constraints = hosts.isEmpty() ? List.of() : List.of(new OneOf(hosts));
     }
 
@@ -52,12 +52,12 @@ public final class FenzoTask implements TaskRequest {
 
     @Override
     public double getCPUs() {
-        return ask.cpuMhz();
+        return demand.cpuMhz();
     }
 
     @Override
     public double getMemory() {
-        return ask.memoryMb();
+        return demand.memoryMb();
     }
 
     @Override
@@ -67,7 +67,7 @@ public final class FenzoTask implements TaskRequest {
 
     @Override
     public double getDisk() {
-        return ask.diskMb();
+        return demand.diskMb();
     }
 
     @Override
@@ -97,7 +97,7 @@ public final class FenzoTask implements TaskRequest {
 
     @Override
     public void setAssignedResources(@Nullable AssignedResources resources) {
-        // For named resources, which no task asks for.
+        // For named resources, which no task requests.
     }
 
     @Override

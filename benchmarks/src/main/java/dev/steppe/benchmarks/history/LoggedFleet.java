@@ -78,8 +78,8 @@ final class LoggedFleet {
         Task task = Task.of("main", "docker", 500, 256);
         Job job = Job.of(key.id(), TaskGroup.of("workers", JOB_ROWS, task)).withType(type);
         apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
-        boolean isLasting = type == JobType.SERVICE;
-        place(key, isLasting ? nextLiveNode++ : liveNodeCount + nextSpareNode++ % SPARE_NODES);
+        boolean isLongRunning = type == JobType.SERVICE;
+        place(key, isLongRunning ? nextLiveNode++ : liveNodeCount + nextSpareNode++ % SPARE_NODES);
         report(key, ClientStatus.RUNNING);
         return key;
     }
@@ -133,7 +133,7 @@ final class LoggedFleet {
 
     private List<Evaluation> openEvaluations(JobKey key) {
         return view.evaluationsOfJob(key).stream()
-                .filter(one -> !one.status().isTerminal())
+                .filter(evaluation -> !evaluation.status().isTerminal())
                 .toList();
     }
 

@@ -42,7 +42,7 @@ final class AeronClusterGroup implements GroupUnderLoad {
     private static final int PORTS_PER_MEMBER = 5;
     private static final int LEADER = 0;
     /** Nothing times out, since a group may be stopped while others are measured. */
-    private static final long PATIENCE_NS = TimeUnit.HOURS.toNanos(1);
+    private static final long TIMEOUT_NS = TimeUnit.HOURS.toNanos(1);
 
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final String LOG_CHANNEL =
@@ -59,7 +59,7 @@ final class AeronClusterGroup implements GroupUnderLoad {
 
     /** Answers each command with its sequence number. */
     private static final class Echo implements ClusteredService {
-        private final UnsafeBuffer answer = new UnsafeBuffer(new byte[Long.BYTES]);
+        private final UnsafeBuffer response = new UnsafeBuffer(new byte[Long.BYTES]);
         private IdleStrategy idle = new YieldingIdleStrategy();
 
         @Override
@@ -70,8 +70,8 @@ final class AeronClusterGroup implements GroupUnderLoad {
         @Override
         public void onSessionMessage(
                 ClientSession session, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
-            answer.putLong(0, buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN), ByteOrder.LITTLE_ENDIAN);
-            while (session.offer(answer, 0, Long.BYTES) < 0) {
+            response.putLong(0, buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN), ByteOrder.LITTLE_ENDIAN);
+            while (session.offer(response, 0, Long.BYTES) < 0) {
                 idle.idle();
             }
         }
@@ -169,9 +169,9 @@ final class AeronClusterGroup implements GroupUnderLoad {
                 .threadingMode(ThreadingMode.SHARED)
                 .sharedIdleStrategy(idle.get())
                 .termBufferSparseFile(false)
-                .clientLivenessTimeoutNs(PATIENCE_NS)
-                .imageLivenessTimeoutNs(PATIENCE_NS)
-                .publicationUnblockTimeoutNs(2 * PATIENCE_NS)
+                .clientLivenessTimeoutNs(TIMEOUT_NS)
+                .imageLivenessTimeoutNs(TIMEOUT_NS)
+                .publicationUnblockTimeoutNs(2 * TIMEOUT_NS)
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true);
         Archive.Context archive = new Archive.Context()
@@ -196,9 +196,9 @@ final class AeronClusterGroup implements GroupUnderLoad {
                 .isIpcIngressAllowed(true)
                 .logChannel(LOG_CHANNEL)
                 .replicationChannel("aeron:udp?endpoint=127.0.0.1:0")
-                .sessionTimeoutNs(PATIENCE_NS)
-                .leaderHeartbeatTimeoutNs(PATIENCE_NS)
-                .startupCanvassTimeoutNs(2 * PATIENCE_NS)
+                .sessionTimeoutNs(TIMEOUT_NS)
+                .leaderHeartbeatTimeoutNs(TIMEOUT_NS)
+                .startupCanvassTimeoutNs(2 * TIMEOUT_NS)
                 .idleStrategySupplier(idle)
                 .fileSyncLevel(syncLevel);
         parts.add(ClusteredMediaDriver.launch(driver, archive, consensus));

@@ -92,7 +92,9 @@ final class Comparison {
     }
 
     private static List<WindowFigures> quiet(List<WindowFigures> all) {
-        return all.stream().filter(one -> one.foreignShare() <= QUIET_SHARE).toList();
+        return all.stream()
+                .filter(figures -> figures.foreignShare() <= QUIET_SHARE)
+                .toList();
     }
 
     private static double median(List<WindowFigures> all, ToDoubleFunction<WindowFigures> figure) {

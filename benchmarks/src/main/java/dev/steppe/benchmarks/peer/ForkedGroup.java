@@ -33,7 +33,7 @@ final class ForkedGroup implements AutoCloseable {
     private final Path directory;
     private final Process process;
     private final Writer orders;
-    private final BufferedReader answers;
+    private final BufferedReader responses;
     private final String description;
 
     /** Starts the process with its files below {@code parent} and waits until the group is open. */
@@ -50,8 +50,8 @@ final class ForkedGroup implements AutoCloseable {
                 .redirectError(directory.resolve("errors.txt").toFile())
                 .start();
         orders = process.outputWriter(StandardCharsets.UTF_8);
-        answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        description = answer(GroupProcess.OPENED);
+        responses = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        description = response(GroupProcess.OPENED);
         rest();
     }
 
@@ -97,11 +97,11 @@ final class ForkedGroup implements AutoCloseable {
     private WindowFigures order(int inFlightCount, long windowMs) throws IOException {
         orders.write(inFlightCount + " " + windowMs + "\n");
         orders.flush();
-        return WindowFigures.decode(answer(GroupProcess.FIGURES));
+        return WindowFigures.decode(response(GroupProcess.FIGURES));
     }
 
-    private String answer(String prefix) throws IOException {
-        String line = answers.readLine();
+    private String response(String prefix) throws IOException {
+        String line = responses.readLine();
         if (line == null || !line.startsWith(prefix)) {
             throw new IOException(kind.optionName() + " ended or said something else: " + line + "\n"
                     + Files.readString(directory.resolve("errors.txt")));

@@ -26,25 +26,25 @@ final class GroupProcess {
 
     /** Takes the group's name and its directory. */
     public static void main(String[] arguments) throws IOException, OperatingFault {
-        PrintStream answers = System.out;
+        PrintStream responses = System.out;
         System.setOut(System.err);
         ComparedGroup kind = ComparedGroup.named(arguments[0]);
         ClosedLoop client = new ClosedLoop(COMMAND_BYTES);
         try (GroupUnderLoad group = kind.open(Path.of(arguments[1]), client)) {
-            answers.println(OPENED + group.description());
-            serve(client, group, answers);
+            responses.println(OPENED + group.description());
+            serve(client, group, responses);
         }
         // Some libraries leave threads behind that would keep the process running.
         Runtime.getRuntime().halt(0);
     }
 
-    private static void serve(ClosedLoop client, GroupUnderLoad group, PrintStream answers) throws IOException {
+    private static void serve(ClosedLoop client, GroupUnderLoad group, PrintStream responses) throws IOException {
         BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String order = orders.readLine(); order != null; order = orders.readLine()) {
             String[] words = order.split(" ", -1);
             int inFlightCount = Integer.parseInt(words[0]);
             long windowNs = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[1]));
-            answers.println(FIGURES
+            responses.println(FIGURES
                     + client.run(group, inFlightCount, windowNs, STALL_NS).encode());
         }
     }

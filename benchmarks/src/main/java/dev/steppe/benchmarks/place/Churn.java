@@ -25,7 +25,7 @@ public final class Churn {
     private final List<Planner> planners = new ArrayList<>();
     private final List<Allocation> live = new ArrayList<>();
     private long liveMemoryMb;
-    private long askedCount;
+    private long requestedCount;
     private long refusedCount;
     private long rejectedPlanCount;
 
@@ -92,9 +92,9 @@ public final class Churn {
 
     /** The share of planned rows that were rejected since the last call. */
     public double takeConflicts() {
-        double conflicts = (double) refusedCount / askedCount;
+        double conflicts = (double) refusedCount / requestedCount;
         refusedCount = 0;
-        askedCount = 0;
+        requestedCount = 0;
         return conflicts;
     }
 
@@ -106,14 +106,14 @@ public final class Churn {
         for (int i = 0; i < steps.size(); i++) {
             plans.add(plan(i, steps.get(i)));
         }
-        List<PlanAnswer> answers = region.commit(plans);
+        List<PlanAnswer> responses = region.commit(plans);
         for (int i = 0; i < steps.size(); i++) {
-            PlanAnswer answer = answers.get(i);
-            while (!(answer instanceof PlanAnswer.Committed)) {
+            PlanAnswer response = responses.get(i);
+            while (!(response instanceof PlanAnswer.Committed)) {
                 rejectedPlanCount++;
-                refusedCount += answer instanceof PlanAnswer.Partial some ? some.refusedCount() : work.jobSize();
+                refusedCount += response instanceof PlanAnswer.Partial some ? some.refusedCount() : work.jobSize();
                 Step again = new Step(steps.get(i).evaluation(), region.view());
-                answer = region.commit(List.of(plan(i, again))).get(0);
+                response = region.commit(List.of(plan(i, again))).get(0);
             }
             note(steps.get(i).evaluation());
         }
@@ -123,14 +123,14 @@ public final class Churn {
     private Plan plan(int planner, Step step) {
         PlanAttempt attempt = planners.get(planner).attempt(step.evaluation(), step.view());
         Plan plan = Objects.requireNonNull(attempt.plan(), () -> "no node found: " + attempt.failures());
-        askedCount += plan.places().size();
+        requestedCount += plan.places().size();
         return plan;
     }
 
     private void note(Evaluation answered) {
-        for (Allocation one : region.view().allocationsOfJob(answered.job())) {
-            live.add(one);
-            liveMemoryMb += one.resources().memoryMb();
+        for (Allocation allocation : region.view().allocationsOfJob(answered.job())) {
+            live.add(allocation);
+            liveMemoryMb += allocation.resources().memoryMb();
         }
     }
 

@@ -101,10 +101,15 @@ public final class DecisionMain {
                 .with("loop", () -> {
                     int placed = 0;
                     for (int i = 0; i < loops.size(); i++) {
-                        Resources ask = steps.get(i).job().groups().get(0).resources();
+                        Resources demand = steps.get(i).job().groups().get(0).resources();
                         loops.get(i).clear();
                         placed += loops.get(i)
-                                .place(PREFERENCE_JOB_SIZE, ask.cpuMhz(), ask.memoryMb(), ask.diskMb(), preference);
+                                .place(
+                                        PREFERENCE_JOB_SIZE,
+                                        demand.cpuMhz(),
+                                        demand.memoryMb(),
+                                        demand.diskMb(),
+                                        preference);
                     }
                     return placed;
                 });

@@ -92,9 +92,9 @@ public final class FenzoMain {
         Set<String> hosts = nodes.length == columns.nodeClass.length
                 ? Set.of()
                 : IntStream.of(nodes).mapToObj(i -> view.nodeAt(i).node().id()).collect(Collectors.toUnmodifiableSet());
-        Resources ask = job.groups().get(0).resources();
+        Resources demand = job.groups().get(0).resources();
         return IntStream.range(0, job.totalCount())
-                .mapToObj(i -> new FenzoTask(job.key().id() + "-" + i, ask, hosts))
+                .mapToObj(i -> new FenzoTask(job.key().id() + "-" + i, demand, hosts))
                 .toList();
     }
 }

@@ -45,9 +45,9 @@ public final class ManyPlannersMain {
         private long rejectedCount;
 
         @Override
-        public void answered(JobKey job, PlanAnswer answer) {
+        public void answered(JobKey job, PlanAnswer response) {
             planCount++;
-            rejectedCount += answer instanceof PlanAnswer.Committed ? 0 : 1;
+            rejectedCount += response instanceof PlanAnswer.Committed ? 0 : 1;
         }
     }
 
@@ -66,8 +66,8 @@ public final class ManyPlannersMain {
         }
     }
 
-    private static int number(String[] arguments, int position, int usual) {
-        return position < arguments.length ? Integer.parseInt(arguments[position]) : usual;
+    private static int number(String[] arguments, int position, int defaultValue) {
+        return position < arguments.length ? Integer.parseInt(arguments[position]) : defaultValue;
     }
 
     /** Returns a row of the table. */
@@ -76,7 +76,7 @@ public final class ManyPlannersMain {
         try (SimulatedServer server = SimulatedServer.open(plannerCount, counts)) {
             for (int from = 0; from < nodes.size(); from += NODES_AT_ONCE) {
                 List<Node> some = nodes.subList(from, Math.min(nodes.size(), from + NODES_AT_ONCE));
-                server.ask(new GatewayMessage.Propose(from, new Command.RegisterNodes(some)));
+                server.request(new GatewayMessage.Propose(from, new Command.RegisterNodes(some)));
             }
             server.cores().runUntil(() -> server.unansweredCount() == 0);
             place(server, "first"); // Each planner builds its index once.
@@ -112,7 +112,8 @@ public final class ManyPlannersMain {
         int[] submittedCount = {0};
         return server.cores().runUntil(() -> {
             while (submittedCount[0] < jobCount && server.unansweredCount() < UNANSWERED_MAX) {
-                server.ask(new GatewayMessage.Submit(++submittedCount[0], jobs.next(jobSize), Command.ANY_INDEX, 0));
+                server.request(
+                        new GatewayMessage.Submit(++submittedCount[0], jobs.next(jobSize), Command.ANY_INDEX, 0));
             }
             return server.unansweredCount() == 0 && !server.hasPendingEvaluations();
         });

@@ -96,19 +96,19 @@ public final class PackingMain {
         boolean[] isClassUsable = FleetColumns.usableClasses(memo, job, view, columns);
         long memoryMb = 0;
         for (TaskGroup group : job.groups()) {
-            Resources ask = group.resources();
-            int node = loop.bestByTable(ask.cpuMhz(), ask.memoryMb(), ask.diskMb(), isClassUsable);
-            int[] one = {node, ask.cpuMhz(), ask.memoryMb(), ask.diskMb()};
-            change(columns, one, -1);
-            live.add(one);
-            memoryMb += ask.memoryMb();
+            Resources demand = group.resources();
+            int node = loop.bestByTable(demand.cpuMhz(), demand.memoryMb(), demand.diskMb(), isClassUsable);
+            int[] placed = {node, demand.cpuMhz(), demand.memoryMb(), demand.diskMb()};
+            change(columns, placed, -1);
+            live.add(placed);
+            memoryMb += demand.memoryMb();
         }
         return memoryMb;
     }
 
-    private static void change(Columns columns, int[] one, int sign) {
-        columns.freeCpu[one[0]] += sign * one[1];
-        columns.freeMemory[one[0]] += sign * one[2];
-        columns.freeDisk[one[0]] += sign * one[3];
+    private static void change(Columns columns, int[] placed, int sign) {
+        columns.freeCpu[placed[0]] += sign * placed[1];
+        columns.freeMemory[placed[0]] += sign * placed[2];
+        columns.freeDisk[placed[0]] += sign * placed[3];
     }
 }

@@ -48,11 +48,11 @@ public final class ParallelPlannersMain {
         List<Round> alone = new ArrayList<>();
         List<Round> together = new ArrayList<>();
         for (int i = 0; i < 2 * rounds; i++) {
-            Round one = run(planners.subList(0, 1), steps);
-            Round two = run(planners, steps);
+            Round first = run(planners.subList(0, 1), steps);
+            Round second = run(planners, steps);
             if (i >= rounds) {
-                alone.add(one);
-                together.add(two);
+                alone.add(first);
+                together.add(second);
             }
         }
         System.out.println("| planners | processor ns a placement | placements/s |\n|--:|--:|--:|");

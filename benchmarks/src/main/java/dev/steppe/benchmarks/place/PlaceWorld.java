@@ -66,10 +66,10 @@ public final class PlaceWorld {
         long sum = 0;
         for (int i = 0; i < ROUND; i++) {
             int job = i % steps.size();
-            Resources ask = steps.get(job).job().groups().get(0).resources();
+            Resources demand = steps.get(job).job().groups().get(0).resources();
             sum += byTable
-                    ? loop.bestByTable(ask.cpuMhz(), ask.memoryMb(), ask.diskMb(), usableClasses.get(job))
-                    : loop.bestByPower(ask.cpuMhz(), ask.memoryMb(), ask.diskMb(), usableClasses.get(job));
+                    ? loop.bestByTable(demand.cpuMhz(), demand.memoryMb(), demand.diskMb(), usableClasses.get(job))
+                    : loop.bestByPower(demand.cpuMhz(), demand.memoryMb(), demand.diskMb(), usableClasses.get(job));
         }
         return sum;
     }

@@ -73,10 +73,10 @@ public final class PlannedRegion {
     /** Their clients report these allocations as complete. */
     void complete(List<Allocation> allocations) {
         List<Command> commands = new ArrayList<>();
-        for (Allocation one : allocations) {
-            var report =
-                    new Command.ReportAllocations.Report(one.id(), ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
-            commands.add(new Command.ReportAllocations(one.nodeId(), List.of(report)));
+        for (Allocation allocation : allocations) {
+            var report = new Command.ReportAllocations.Report(
+                    allocation.id(), ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
+            commands.add(new Command.ReportAllocations(allocation.nodeId(), List.of(report)));
         }
         write(commands);
     }

@@ -103,11 +103,11 @@ final class SimulatedServer implements AutoCloseable {
     }
 
     /** Sends a request, which has to be accepted. */
-    void ask(GatewayMessage.Ask ask) {
+    void request(GatewayMessage.Ask request) {
         unansweredCount++;
-        boolean isTaken = leader.post(new LeaderMessage.Request(ask, false, answer -> {
-            if (!(answer instanceof GatewayMessage.Accepted)) {
-                throw new IllegalStateException("a request was not accepted: " + answer);
+        boolean isTaken = leader.post(new LeaderMessage.Request(request, false, response -> {
+            if (!(response instanceof GatewayMessage.Accepted)) {
+                throw new IllegalStateException("a request was not accepted: " + response);
             }
             unansweredCount--;
         }));
@@ -126,7 +126,7 @@ final class SimulatedServer implements AutoCloseable {
         if (view.index() != seenIndex) {
             seenIndex = view.index();
             hasPending = false;
-            view.forEachOpenEvaluation(one -> hasPending |= one.status() == Evaluation.Status.PENDING);
+            view.forEachOpenEvaluation(evaluation -> hasPending |= evaluation.status() == Evaluation.Status.PENDING);
         }
         return hasPending;
     }

@@ -53,7 +53,7 @@ public final class SuiteMain {
         SuiteWorld world = new SuiteWorld(1_000, 25);
         Planner planner = new Planner(PlannerConfig.DEFAULT);
         for (Preference preference : List.of(Preference.NONE, Preference.SPREAD)) {
-            Churn.Step step = world.ask(300, preference);
+            Churn.Step step = world.request(300, preference);
             for (int i = 0; i < evaluationCount; i++) {
                 place(planner, step);
             }
@@ -67,7 +67,7 @@ public final class SuiteMain {
         StringBuilder times = new StringBuilder();
         List<Double> ratios = new ArrayList<>();
         for (int count : COUNTS) {
-            Churn.Step step = world.ask(count, preference);
+            Churn.Step step = world.request(count, preference);
             InterleavedRuns runs = InterleavedRuns.ofManyRounds()
                     .with("planner", () -> {
                         mustBe(count, place(planner, step));
@@ -75,7 +75,9 @@ public final class SuiteMain {
                     })
                     .with("loop", () -> {
                         loop.clear();
-                        mustBe(count, loop.place(count, SuiteWorld.ASK, SuiteWorld.ASK, 0, preference));
+                        mustBe(
+                                count,
+                                loop.place(count, SuiteWorld.REQUEST_COUNT, SuiteWorld.REQUEST_COUNT, 0, preference));
                         return 1;
                     });
             runs.run(rounds, rounds);

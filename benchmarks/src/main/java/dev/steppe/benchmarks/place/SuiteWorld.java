@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 public final class SuiteWorld {
     private static final int CAPACITY = 32_000; // MHz and MiB
     /** Resources of an allocation, MHz and MiB. */
-    public static final int ASK = 6_000;
+    public static final int REQUEST_COUNT = 6_000;
 
     private static final String RACK = "${meta.rack}";
 
@@ -55,8 +55,8 @@ public final class SuiteWorld {
      * Registers a job of {@code count} allocations without placing it; returns its evaluation with the view that
      * contains it.
      */
-    public Churn.Step ask(int count, Preference preference) {
-        TaskGroup group = TaskGroup.of("web", count, Task.of("server", "exec", ASK, ASK));
+    public Churn.Step request(int count, Preference preference) {
+        TaskGroup group = TaskGroup.of("web", count, Task.of("server", "exec", REQUEST_COUNT, REQUEST_COUNT));
         Preferences preferences = preference == Preference.SPREAD
                 ? new Preferences(List.of(), List.of(new Spread(RACK, 100, List.of())))
                 : Preferences.NONE;

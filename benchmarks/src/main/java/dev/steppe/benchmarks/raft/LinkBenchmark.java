@@ -123,13 +123,13 @@ public final class LinkBenchmark {
         private final List<AutoCloseable> toClose = new ArrayList<>();
         private final Link link;
 
-        LinkEcho(Acks acks, @Nullable TlsCredentials one, @Nullable TlsCredentials two)
+        LinkEcho(Acks acks, @Nullable TlsCredentials left, @Nullable TlsCredentials right)
                 throws OperatingFault, InterruptedException {
             Dialler dialler = new Dialler(acks);
-            String address = transport(1, one)
+            String address = transport(1, left)
                     .listen("127.0.0.1:0", PeerPolicy.sameRegionServers(), new Echo())
                     .address();
-            transport(2, two).dial(address, PeerPolicy.server(1), dialler);
+            transport(2, right).dial(address, PeerPolicy.server(1), dialler);
             dialler.up.await();
             link = Objects.requireNonNull(dialler.link);
         }
@@ -185,8 +185,8 @@ public final class LinkBenchmark {
         public void onDown(Link link, LinkDown reason) {}
 
         @Override
-        public void onRefused(String address, String sentence) {
-            System.err.println(address + ": " + sentence);
+        public void onRefused(String address, String message) {
+            System.err.println(address + ": " + message);
         }
     }
 

@@ -31,14 +31,14 @@ final class PlaceWorldTest {
             BestFitLoop.Columns columns = FleetColumns.of(step.view());
             boolean[] usable = FleetColumns.usableClasses(new FeasibilityMemo(1), step.job(), step.view(), columns);
             BestFitLoop loop = new BestFitLoop(columns);
-            Resources ask = step.job().groups().get(0).resources();
+            Resources demand = step.job().groups().get(0).resources();
             Plan plan = planner.attempt(step.evaluation(), step.view()).plan();
             int planned = step.view().node(plan.places().get(0).nodeId()).ordinal();
-            double byPlanner = loop.scoreByPower(planned, ask.cpuMhz(), ask.memoryMb());
-            int exact = loop.bestByPower(ask.cpuMhz(), ask.memoryMb(), ask.diskMb(), usable);
-            double byLoop = loop.scoreByPower(exact, ask.cpuMhz(), ask.memoryMb());
-            int byTable = loop.bestByTable(ask.cpuMhz(), ask.memoryMb(), ask.diskMb(), usable);
-            assertEquals(byLoop, loop.scoreByPower(byTable, ask.cpuMhz(), ask.memoryMb()), 0.02);
+            double byPlanner = loop.scoreByPower(planned, demand.cpuMhz(), demand.memoryMb());
+            int exact = loop.bestByPower(demand.cpuMhz(), demand.memoryMb(), demand.diskMb(), usable);
+            double byLoop = loop.scoreByPower(exact, demand.cpuMhz(), demand.memoryMb());
+            int byTable = loop.bestByTable(demand.cpuMhz(), demand.memoryMb(), demand.diskMb(), usable);
+            assertEquals(byLoop, loop.scoreByPower(byTable, demand.cpuMhz(), demand.memoryMb()), 0.02);
             assertTrue(byPlanner <= byLoop + 0.000_1, () -> byPlanner + " is better than the best, " + byLoop);
             assertTrue(byPlanner >= byLoop - 1, () -> byPlanner + " is far below " + byLoop + " of 18");
         }

@@ -47,7 +47,7 @@ final class AllocationCollector {
     private boolean isRelieving;
     private boolean isPaused;
     private boolean isReliefDue;
-    /** Of the servers' latest forced collection; -1 before their first answer. */
+    /** Of the servers' latest forced collection; -1 before their first response. */
     private long forcedIndex = -1;
 
     /**
@@ -133,25 +133,25 @@ final class AllocationCollector {
         return deletion.apply(id);
     }
 
-    /** Asks the servers what they have collected and what is awaited. Completes also if none answers. */
+    /** Queries the servers for what they have collected and what is awaited. Completes also if none answers. */
     CompletableFuture<Void> compare() {
-        List<AllocationId> asked = new ArrayList<>(ended.keySet());
-        asked.addAll(strays);
+        List<AllocationId> requested = new ArrayList<>(ended.keySet());
+        requested.addAll(strays);
         CompletableFuture<Void> done = new CompletableFuture<>();
         parts.servers()
                 .disks()
-                .disks(asked)
+                .disks(requested)
                 .whenComplete((disks, fault) -> parts.loop().execute(() -> {
                     if (disks != null) {
-                        onDisks(asked, disks);
+                        onDisks(requested, disks);
                     }
                     done.complete(null);
                 }));
         return done;
     }
 
-    private void onDisks(List<AllocationId> asked, Disks disks) {
-        asked.stream().filter(ended::containsKey).map(ended::get).forEach(deletable::add);
+    private void onDisks(List<AllocationId> requested, Disks disks) {
+        requested.stream().filter(ended::containsKey).map(ended::get).forEach(deletable::add);
         disks.awaited().stream()
                 .map(AwaitedDisk::id)
                 .filter(ended::containsKey)

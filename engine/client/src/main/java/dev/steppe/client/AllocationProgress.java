@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an allocation has come: what a restarted client must know besides the assignment. Stored as JSON; members may
+ * How far an allocation has come: what a restarted client must know besides the assignment. Stored as JSON; fields may
  * be added.
  *
  * @param isStopping whether it was told to stop

@@ -194,11 +194,11 @@ final class AllocationRunner {
                 });
     }
 
-    private void refuse(String sentence) {
-        description = sentence;
+    private void refuse(String message) {
+        description = message;
         isChecked = true;
         isAdvancing = true; // One report for all tasks.
-        tasks.values().forEach(task -> task.refuse(sentence));
+        tasks.values().forEach(task -> task.refuse(message));
         isAdvancing = false;
         advance();
     }

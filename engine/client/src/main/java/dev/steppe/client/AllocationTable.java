@@ -160,13 +160,13 @@ final class AllocationTable {
         }
     }
 
-    private static boolean isBefore(AllocationRunner one, AllocationRunner other) {
-        AssignedAllocation waiting = other.allocation();
-        return one != other
-                && !one.isDead()
-                && (waiting.after().contains(one.allocation().id())
-                        || (one.isStarted()
-                                && Reservations.conflict(one.allocation().held(), waiting.held())));
+    private static boolean isBefore(AllocationRunner left, AllocationRunner right) {
+        AssignedAllocation waiting = right.allocation();
+        return left != right
+                && !left.isDead()
+                && (waiting.after().contains(left.allocation().id())
+                        || (left.isStarted()
+                                && Reservations.conflict(left.allocation().held(), waiting.held())));
     }
 
     void stop(AllocationId id, String reason) {
@@ -229,8 +229,8 @@ final class AllocationTable {
         for (AllocationRunner runner : runners.values()) {
             AssignedAllocation allocation = runner.allocation();
             boolean isAsking = allocation.group().needs().volumes().stream()
-                    .anyMatch(ask -> ask.kind() == VolumeAsk.Kind.HOST
-                            && ask.sourceOf(allocation.slot().ordinal()).equals(volume));
+                    .anyMatch(request -> request.kind() == VolumeAsk.Kind.HOST
+                            && request.sourceOf(allocation.slot().ordinal()).equals(volume));
             if (isAsking && !runner.isDead()) {
                 throw new OperatingFault("host volume \"" + volume + "\" is used by "
                         + allocation.slot().name() + " of job "
@@ -406,8 +406,8 @@ final class AllocationTable {
     /** The running tasks called {@code task}; all of them if it is empty. Never none. */
     SortedMap<String, RunningTask> running(AllocationId id, String task) throws OperatingFault {
         SortedMap<String, RunningTask> running = new TreeMap<>();
-        for (TaskRunner one : chosen(id, task)) {
-            one.running().ifPresent(found -> running.put(one.name(), found));
+        for (TaskRunner runner : chosen(id, task)) {
+            runner.running().ifPresent(found -> running.put(runner.name(), found));
         }
         if (running.isEmpty()) {
             throw new OperatingFault(
@@ -434,8 +434,8 @@ final class AllocationTable {
     private List<TaskRunner> chosen(AllocationId id, String task) throws OperatingFault {
         AllocationRunner runner = known(id);
         List<TaskRunner> chosen = runner.allocation().group().tasks().stream()
-                .filter(one -> task.isEmpty() || one.name().equals(task))
-                .flatMap(one -> runner.task(one.name()).stream())
+                .filter(candidate -> task.isEmpty() || candidate.name().equals(task))
+                .flatMap(candidate -> runner.task(candidate.name()).stream())
                 .toList();
         if (chosen.isEmpty()) {
             throw new OperatingFault("the allocation has no task \"" + task + "\"");
@@ -446,7 +446,7 @@ final class AllocationTable {
     void restart(AllocationId id, String task) throws OperatingFault {
         running(id, task);
         String message = task.isEmpty() ? "User requested running tasks to restart" : "User requested task to restart";
-        chosen(id, task).forEach(one -> one.restart(message));
+        chosen(id, task).forEach(runner -> runner.restart(message));
     }
 
     void restartAll(AllocationId id) throws OperatingFault {
@@ -458,9 +458,9 @@ final class AllocationTable {
 
     SortedMap<String, RunningTask> signalled(AllocationId id, String task) throws OperatingFault {
         SortedMap<String, RunningTask> running = running(id, task);
-        for (TaskRunner one : chosen(id, task)) {
-            if (running.containsKey(one.name())) {
-                one.signalled();
+        for (TaskRunner runner : chosen(id, task)) {
+            if (running.containsKey(runner.name())) {
+                runner.signalled();
             }
         }
         changed(known(id));

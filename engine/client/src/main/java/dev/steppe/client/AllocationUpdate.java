@@ -14,7 +14,7 @@ import java.util.TreeMap;
  *
  * @param status terminal only when nothing of the allocation runs any more, so that its ports and cores are free
  * @param deploymentId the deployment that {@code health} is for; 0 = none
- * @param description why it does not run, a sentence for people; empty if it does
+ * @param description why it does not run, a message for people; empty if it does
  * @param tasks by name
  * @param checks of all services
  */

@@ -34,7 +34,7 @@ public final class ClientDisk {
         parts.loop().execute(() -> allocations.release(id));
     }
 
-    /** The servers may have collected allocations; asks them, and deletes those. */
+    /** The servers may have collected allocations; queries the servers, and deletes those allocations. */
     public void compare() {
         CompletionStage<Void> unused = onLoop(allocations.collector()::compare);
     }

@@ -19,8 +19,8 @@ public interface ClientListener {
     void changed(AllocationUpdate update);
 
     /**
-     * Asks the servers for the variables that the tasks of an allocation may read: the items of each, by its path. The
-     * stage fails with a {@link DriverFault} if they do not answer. Any thread.
+     * Requests from the servers the variables that the tasks of an allocation may read: the items of each, by its path.
+     * The stage fails with a {@link DriverFault} if they do not answer. Any thread.
      */
     default CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id) {
         return CompletableFuture.failedFuture(DriverFault.lasting("this client has no servers with variables"));

@@ -54,7 +54,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final EventLoop loop;
     private final UsageMeter usage;
     private final ClientParts parts;
-    /** For what users ask of tasks; a driver that hangs there must not occupy the workers. */
+    /** For users' requests about tasks; a driver that hangs there must not occupy the workers. */
     private final Executor requests;
 
     private volatile Announcement announcement;
@@ -167,19 +167,19 @@ public final class ClientRuntime implements AutoCloseable {
     private void onLook(Node look) {
         Announcement before = announcement;
         Node found = published(look); // They may have changed since the look.
-        Node now = lasting(found);
+        Node now = withoutStorageUsage(found);
         boolean hasAll = found.equipment()
                 .drivers()
                 .keySet()
                 .containsAll(before.node.equipment().drivers().keySet());
-        if (!now.equals(lasting(before.node)) && (hasAll || now.equals(lastLook))) {
+        if (!now.equals(withoutStorageUsage(before.node)) && (hasAll || now.equals(lastLook))) {
             announcement = new Announcement(found, before.changeCount + 1);
         }
         lastLook = now;
     }
 
     /** Without how full the disk is. */
-    private static Node lasting(Node node) {
+    private static Node withoutStorageUsage(Node node) {
         TreeMap<String, String> attributes = new TreeMap<>(node.attributes());
         attributes.keySet().removeIf(name -> name.startsWith(STORAGE));
         return node.toBuilder()
@@ -288,8 +288,8 @@ public final class ClientRuntime implements AutoCloseable {
     public CompletionStage<Void> signal(AllocationId id, String task, String signal) {
         return call(() -> allocations.signalled(id, task))
                 .thenCompose(running -> work(() -> {
-                    for (RunningTask one : running.values()) {
-                        one.signal(signal);
+                    for (RunningTask runningTask : running.values()) {
+                        runningTask.signal(signal);
                     }
                     return null;
                 }));
@@ -316,8 +316,8 @@ public final class ClientRuntime implements AutoCloseable {
         return call(() -> allocations.running(id, ""))
                 .thenCompose(running -> work(() -> {
                     SortedMap<String, TaskStats> stats = new TreeMap<>();
-                    for (var one : running.entrySet()) {
-                        stats.put(one.getKey(), one.getValue().stats());
+                    for (var entry : running.entrySet()) {
+                        stats.put(entry.getKey(), entry.getValue().stats());
                     }
                     return stats;
                 }));
@@ -345,7 +345,7 @@ public final class ClientRuntime implements AutoCloseable {
         return call(usage::machine).thenCompose(Function.identity());
     }
 
-    /** The latest answers of an allocation's checks. Reports have them as they were when a check last changed. */
+    /** The latest responses of an allocation's checks. Reports have them as they were when a check last changed. */
     public CompletionStage<List<CheckResult>> checks(AllocationId id) {
         return call(() -> allocations.checks(id));
     }
@@ -366,7 +366,7 @@ public final class ClientRuntime implements AutoCloseable {
      * @param id by which the servers know the volume
      * @param name by which jobs ask for it
      * @param path an existing directory; empty to make one, which is deleted with the volume
-     * @return where the volume is; fails with a sentence if the node cannot have it
+     * @return where the volume is; fails with a message if the node cannot have it
      */
     public CompletionStage<String> addVolume(String id, String name, String path) {
         return work(() -> volumes.add(id, name, path)).whenComplete((place, fault) -> loop.execute(this::announce));

@@ -85,11 +85,11 @@ final class DiskHandover {
         reachedMs = parts.loop().nowMs();
         parts.offloadToHost(() -> snapshot.takeReceived(this::createDirectories), false, (isReceived, fault) -> {
             if (isReceived == null) {
-                giveUp(TaskRunner.sentence(fault));
+                giveUp(TaskRunner.message(fault));
             } else if (isReceived) {
                 done.complete(null);
             } else {
-                askServers();
+                queryServers();
             }
         });
         return done;
@@ -112,7 +112,7 @@ final class DiskHandover {
     }
 
     /** Before each attempt: the node may have got another address, or been given up. */
-    private void askServers() {
+    private void queryServers() {
         if (done.isDone()) {
             return;
         }
@@ -121,7 +121,7 @@ final class DiskHandover {
                 .predecessors(runner.allocation().id())
                 .whenComplete((found, fault) -> parts.loop().execute(() -> {
                     if (found == null) {
-                        parts.loop().after(AGAIN_MS, this::askServers);
+                        parts.loop().after(AGAIN_MS, this::queryServers);
                     } else if (!done.isDone()) {
                         choose(found);
                     }
@@ -156,7 +156,7 @@ final class DiskHandover {
                     new Attempt(Result.RECEIVED, ""),
                     (attempt, fault) -> onAttempt(
                             source,
-                            attempt == null ? new Attempt(Result.HOPELESS, TaskRunner.sentence(fault)) : attempt));
+                            attempt == null ? new Attempt(Result.HOPELESS, TaskRunner.message(fault)) : attempt));
         }
     }
 
@@ -164,12 +164,12 @@ final class DiskHandover {
         transfer = parts.transfer(
                 () -> snapshot.takeFrom(directories.of(id), this::createDirectories), true, (hasData, fault) -> {
                     if (hasData == null) {
-                        giveUp(TaskRunner.sentence(fault));
+                        giveUp(TaskRunner.message(fault));
                     } else if (hasData) {
                         succeed(id);
                     } else {
                         empty.add(id);
-                        askServers();
+                        queryServers();
                     }
                 });
     }
@@ -217,7 +217,7 @@ final class DiskHandover {
             succeed(source.id());
         } else if (attempt.result == Result.NO_DATA) {
             empty.add(source.id());
-            askServers();
+            queryServers();
         } else if (attempt.result == Result.HOPELESS || brokenCount == BROKEN_MAX) {
             giveUp(attempt.reason);
         } else if (source.isLost()) {
@@ -225,7 +225,7 @@ final class DiskHandover {
         } else if (nowMs - reachedMs >= timeoutMs) {
             giveUp("its node was out of reach for " + timeoutMs / 1_000 + " s (" + attempt.reason + ")");
         } else {
-            parts.loop().after(AGAIN_MS, this::askServers);
+            parts.loop().after(AGAIN_MS, this::queryServers);
         }
     }
 

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Asks once whether a service works. Called by workers, which it blocks for the check's time-out at most. */
+/** Probes once whether a service works. Called by workers, which it blocks for the check's time-out at most. */
 final class HealthProbe {
     private static final int OUTPUT_MAX_BYTES = 1_024;
     private static final int TOO_MANY_REQUESTS = 429;
@@ -34,9 +34,9 @@ final class HealthProbe {
      *     server by the status 429
      * @param output a few words, or what a script wrote
      */
-    record Answer(boolean passes, boolean isWarning, String output) {
-        static Answer failed(String output) {
-            return new Answer(false, false, output);
+    record Result(boolean passes, boolean isWarning, String output) {
+        static Result failed(String output) {
+            return new Result(false, false, output);
         }
     }
 
@@ -48,11 +48,11 @@ final class HealthProbe {
      * @param ports of the allocation
      * @param task in which a script runs; null if it does not run
      */
-    static Answer ask(Check check, String serviceLabel, List<TaskLaunch.Port> ports, @Nullable RunningTask task) {
+    static Result probe(Check check, String serviceLabel, List<TaskLaunch.Port> ports, @Nullable RunningTask task) {
         try {
             if (check.kind().equals("script")) {
                 return task == null
-                        ? Answer.failed("the task does not run")
+                        ? Result.failed("the task does not run")
                         : script(check.command(), check.timeoutMs(), task);
             }
             String label = check.portLabel().isEmpty() ? serviceLabel : check.portLabel();
@@ -64,10 +64,10 @@ final class HealthProbe {
                 default -> tcp(check, address);
             };
         } catch (IOException | DriverFault | IllegalArgumentException e) {
-            return Answer.failed(String.valueOf(e.getMessage()));
+            return Result.failed(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Answer.failed("the client ends");
+            return Result.failed("the client ends");
         }
     }
 
@@ -93,36 +93,36 @@ final class HealthProbe {
         return isNumber && Integer.parseInt(label) < 1 << 16 ? Integer.parseInt(label) : -1;
     }
 
-    private static Answer grpc(Check check, InetSocketAddress address) throws IOException, InterruptedException {
+    private static Result grpc(Check check, InetSocketAddress address) throws IOException, InterruptedException {
         String status = GrpcCheck.status(check.request(), address, check.timeoutMs());
-        return new Answer(
+        return new Result(
                 status.equals(GrpcCheck.SERVING),
                 false,
                 "gRPC " + address.getHostString() + ":" + address.getPort() + ": " + status);
     }
 
-    private static Answer tcp(Check check, InetSocketAddress address) throws IOException {
+    private static Result tcp(Check check, InetSocketAddress address) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address.getHostString(), address.getPort()), timeoutMs(check));
-            return new Answer(true, false, "connected to " + address);
+            return new Result(true, false, "connected to " + address);
         }
     }
 
-    private static Answer http(Check check, InetSocketAddress address) throws IOException, InterruptedException {
+    private static Result http(Check check, InetSocketAddress address) throws IOException, InterruptedException {
         Request request = check.request();
         String host =
                 address.getHostString().contains(":") ? "[" + address.getHostString() + "]" : address.getHostString();
         String path = request.path().startsWith("/") ? request.path() : "/" + request.path();
         URI uri = URI.create(request.protocol() + "://" + host + ":" + address.getPort() + path);
         int status = new HttpCheck(request, timeoutMs(check)).status(uri);
-        return new Answer(
+        return new Result(
                 status >= 200 && status < 300,
                 status == TOO_MANY_REQUESTS,
                 "HTTP " + request.method() + " " + uri + ": " + status);
     }
 
     /** Runs a command beside a task. Passes if its exit code is 0. */
-    static Answer script(List<String> command, long timeoutMs, RunningTask task)
+    static Result script(List<String> command, long timeoutMs, RunningTask task)
             throws DriverFault, InterruptedException {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         ExecSession session = task.exec(new ExecCommand(command, false), (isError, bytes) -> {
@@ -134,20 +134,20 @@ final class HealthProbe {
             session.input().close();
             Integer code = session.exit().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
             synchronized (output) {
-                return new Answer(
+                return new Result(
                         code == 0,
                         code == 1,
                         output.toString(StandardCharsets.UTF_8).strip());
             }
         } catch (TimeoutException e) {
             session.kill();
-            return Answer.failed("the script did not end within " + timeoutMs + " ms");
+            return Result.failed("the script did not end within " + timeoutMs + " ms");
         } catch (InterruptedException e) {
             session.kill();
             throw e;
         } catch (ExecutionException | IOException e) {
             session.kill();
-            return Answer.failed(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+            return Result.failed(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
         }
     }
 

@@ -36,7 +36,7 @@ final class HealthTracker {
      * @param tasksRun whether every task is where it should be
      * @param checksPass whether every check passes
      * @param hasFailed whether a task has failed for good
-     * @return milliseconds after which it must be asked again; -1 = only after a change
+     * @return milliseconds after which it must be polled again; -1 = only after a change
      */
     long observe(boolean tasksRun, boolean checksPass, boolean hasFailed, long nowMs) {
         if (health != Health.UNKNOWN || policy.health() == HealthSource.MANUAL) {

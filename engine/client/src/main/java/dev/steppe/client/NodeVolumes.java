@@ -33,7 +33,7 @@ final class NodeVolumes {
      * A volume that the configuration does not have.
      *
      * @param id by which the servers know it
-     * @param name that jobs ask for
+     * @param name that jobs request
      * @param isMade whether its directory was made for it, and goes with it
      */
     record Registered(String id, String name, String path, boolean isMade) {}
@@ -52,9 +52,9 @@ final class NodeVolumes {
         SortedMap<String, Equipment.HostVolume> volumes = new TreeMap<>(declared);
         config.volumes()
                 .forEach((name, volume) -> volumes.put(name, new Equipment.HostVolume(volume.isReadOnly(), "")));
-        for (Registered one : registered) {
-            if (Files.exists(Path.of(one.path()))) {
-                volumes.putIfAbsent(one.name(), new Equipment.HostVolume(false, one.id()));
+        for (Registered volume : registered) {
+            if (Files.exists(Path.of(volume.path()))) {
+                volumes.putIfAbsent(volume.name(), new Equipment.HostVolume(false, volume.id()));
             }
         }
         return node.toBuilder()
@@ -69,16 +69,16 @@ final class NodeVolumes {
             return configured;
         }
         return registered.stream()
-                .filter(one -> one.name().equals(name))
+                .filter(volume -> volume.name().equals(name))
                 .findFirst()
-                .map(one -> new ClientConfig.Volume(Path.of(one.path()), false))
+                .map(volume -> new ClientConfig.Volume(Path.of(volume.path()), false))
                 .orElse(null);
     }
 
     /** The name of a registered volume; empty if there is none with this id. */
     String nameOf(String id) {
         return registered.stream()
-                .filter(one -> one.id().equals(id))
+                .filter(volume -> volume.id().equals(id))
                 .map(Registered::name)
                 .findFirst()
                 .orElse("");
@@ -93,7 +93,7 @@ final class NodeVolumes {
     synchronized String add(String id, String name, String path) throws OperatingFault {
         List<Registered> others = without(id);
         if (config.volumes().containsKey(name)
-                || others.stream().anyMatch(one -> one.name().equals(name))) {
+                || others.stream().anyMatch(volume -> volume.name().equals(name))) {
             throw new OperatingFault("the node has another host volume \"" + name + "\"; choose another name");
         }
         try {
@@ -137,15 +137,15 @@ final class NodeVolumes {
 
     /** Forgets a volume, and deletes its directory if it was made for it. Does nothing if there is none. */
     synchronized void remove(String id) throws OperatingFault {
-        for (Registered one : registered) {
-            if (one.id().equals(id)) {
+        for (Registered volume : registered) {
+            if (volume.id().equals(id)) {
                 try {
                     save(without(id));
                 } catch (IOException e) {
                     throw new OperatingFault("the node cannot forget the volume: " + e, e);
                 }
-                if (one.isMade()) {
-                    FileTree.delete(Path.of(one.path()));
+                if (volume.isMade()) {
+                    FileTree.delete(Path.of(volume.path()));
                 }
             }
         }
@@ -153,7 +153,7 @@ final class NodeVolumes {
 
     private List<Registered> without(String id) {
         List<Registered> others = new ArrayList<>(registered);
-        others.removeIf(one -> one.id().equals(id));
+        others.removeIf(volume -> volume.id().equals(id));
         return others;
     }
 

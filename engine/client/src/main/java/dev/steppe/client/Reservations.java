@@ -11,27 +11,27 @@ import java.util.Set;
 final class Reservations {
     private Reservations() {}
 
-    static boolean conflict(Held one, Held other) {
-        Set<Integer> cores = new HashSet<>(one.cores());
-        cores.retainAll(other.cores());
+    static boolean conflict(Held left, Held right) {
+        Set<Integer> cores = new HashSet<>(left.cores());
+        cores.retainAll(right.cores());
         return !cores.isEmpty()
-                || one.ports().stream().anyMatch(port -> other.ports().stream().anyMatch(its -> isSame(port, its)))
-                || one.devices().stream()
-                        .anyMatch(device -> other.devices().stream().anyMatch(its -> isSame(device, its)));
+                || left.ports().stream().anyMatch(port -> right.ports().stream().anyMatch(its -> isSame(port, its)))
+                || left.devices().stream()
+                        .anyMatch(device -> right.devices().stream().anyMatch(its -> isSame(device, its)));
     }
 
-    private static boolean isSame(Held.Port one, Held.Port other) {
-        boolean isSameAddress = one.address().equals(other.address())
-                || one.address().isEmpty()
-                || other.address().isEmpty();
-        return one.number() == other.number() && isSameAddress && !(one.shared() && other.shared());
+    private static boolean isSame(Held.Port left, Held.Port right) {
+        boolean isSameAddress = left.address().equals(right.address())
+                || left.address().isEmpty()
+                || right.address().isEmpty();
+        return left.number() == right.number() && isSameAddress && !(left.shared() && right.shared());
     }
 
     /** Fractions of one instance fit beside each other, as the server has made sure. */
-    private static boolean isSame(Held.Device one, Held.Device other) {
-        boolean areWhole = one.thousandths() == 0 || other.thousandths() == 0;
+    private static boolean isSame(Held.Device left, Held.Device right) {
+        boolean areWhole = left.thousandths() == 0 || right.thousandths() == 0;
         return areWhole
-                && one.group().equals(other.group())
-                && one.instances().stream().anyMatch(other.instances()::contains);
+                && left.group().equals(right.group())
+                && left.instances().stream().anyMatch(right.instances()::contains);
     }
 }

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the checks of an allocation's services at their intervals, while its tasks run. Owned by the client's thread;
- * workers ask.
+ * Runs the checks of an allocation's services at their intervals, while its tasks run. Owned by the client's thread;
+ * workers run the probes.
  */
 final class ServiceChecks {
     private final ClientParts parts;
@@ -69,9 +69,9 @@ final class ServiceChecks {
         String only = settings.tasks().size() == 1 ? settings.tasks().firstKey() : "";
         Map<String, List<Service>> services = new TreeMap<>(Map.of(only, settings.services()));
         settings.tasks()
-                .forEach((task, own) -> services.merge(task, own.services(), (one, other) -> {
-                    List<Service> both = new ArrayList<>(one);
-                    both.addAll(other);
+                .forEach((task, own) -> services.merge(task, own.services(), (left, right) -> {
+                    List<Service> both = new ArrayList<>(left);
+                    both.addAll(right);
                     return both;
                 }));
         services.forEach((task, all) -> all.forEach(service -> service.checks()
@@ -82,7 +82,7 @@ final class ServiceChecks {
     /** Runs every idle check now, and again at its interval. Called after each change of a task. */
     void start() {
         isActive = true;
-        checks.stream().filter(check -> check.isIdle).forEach(this::ask);
+        checks.stream().filter(check -> check.isIdle).forEach(this::probe);
     }
 
     void stop() {
@@ -95,14 +95,14 @@ final class ServiceChecks {
 
     /** Whether all of them pass that must. */
     boolean pass() {
-        return checks.stream().allMatch(one -> one.result.passes() || one.check.effect() == Effect.IGNORE);
+        return checks.stream().allMatch(watched -> watched.result.passes() || watched.check.effect() == Effect.IGNORE);
     }
 
     List<CheckResult> results() {
         return checks.stream().map(check -> check.result).toList();
     }
 
-    private void ask(Watched watched) {
+    private void probe(Watched watched) {
         if (!isActive) {
             return;
         }
@@ -123,22 +123,22 @@ final class ServiceChecks {
             service = setup.replaced(List.of(watched.service.name(), watched.service.portLabel()));
             ports = setup.ports();
         } catch (DriverFault fault) {
-            parts.loop().execute(() -> answered(watched, HealthProbe.Answer.failed(TaskRunner.sentence(fault))));
+            parts.loop().execute(() -> answered(watched, HealthProbe.Result.failed(TaskRunner.message(fault))));
             return;
         }
         watched.serviceName = service.get(0);
         watched.name = check.name();
         parts.checkers().execute(() -> {
-            HealthProbe.Answer answer = HealthProbe.ask(check, service.get(1), ports, task);
-            parts.loop().execute(() -> answered(watched, answer));
+            HealthProbe.Result result = HealthProbe.probe(check, service.get(1), ports, task);
+            parts.loop().execute(() -> answered(watched, result));
         });
     }
 
-    private void answered(Watched watched, HealthProbe.Answer answer) {
+    private void answered(Watched watched, HealthProbe.Result result) {
         if (!isActive) {
             return;
         }
-        boolean isWell = answer.passes() || (answer.isWarning() && watched.check.effect() != Effect.REQUIRE_HEALTHY);
+        boolean isWell = result.passes() || (result.isWarning() && watched.check.effect() != Effect.REQUIRE_HEALTHY);
         watched.streak = isWell == watched.lastPassed ? watched.streak + 1 : 1;
         watched.lastPassed = isWell;
         boolean passed = watched.result.passes();
@@ -149,20 +149,20 @@ final class ServiceChecks {
                 watched.serviceName,
                 watched.name,
                 passes,
-                answer.output(),
+                result.output(),
                 parts.epochMs(),
                 watched.result.isIgnored());
-        watched.timer = parts.loop().after(watched.check.intervalMs(), () -> ask(watched));
+        watched.timer = parts.loop().after(watched.check.intervalMs(), () -> probe(watched));
         if (passes != passed || isFirst) {
             changed.run();
         }
-        countFailure(watched, answer);
+        countFailure(watched, result);
     }
 
     /** Restarts the task when the check has failed too often in a row. */
-    private void countFailure(Watched watched, HealthProbe.Answer answer) {
+    private void countFailure(Watched watched, HealthProbe.Result result) {
         CheckRestart restart = watched.check.restart();
-        if (answer.passes() || (answer.isWarning() && restart.ignoresWarnings())) {
+        if (result.passes() || (result.isWarning() && restart.ignoresWarnings())) {
             watched.failureCount = 0;
             return;
         }
@@ -176,7 +176,7 @@ final class ServiceChecks {
         watched.failureCount = counts ? watched.failureCount + 1 : 0;
         if (restart.limit() > 0 && watched.failureCount >= restart.limit()) {
             String message = "The check \"" + watched.name + "\" has failed " + watched.failureCount
-                    + " times in a row: " + answer.output();
+                    + " times in a row: " + result.output();
             watched.failureCount = 0;
             concerned.forEach(task -> task.restartUnhealthy(message));
         }

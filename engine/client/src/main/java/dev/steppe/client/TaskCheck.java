@@ -61,7 +61,7 @@ final class TaskCheck {
     private final Job job;
     private final TaskGroup group;
     private final List<TaskLaunch.Port> ports;
-    private final TaskVariables variables;
+    private final TaskEnvironment variables;
     /** The names that the tasks of the group set in their own environments. */
     private final Set<String> declared = new TreeSet<>();
 
@@ -82,7 +82,7 @@ final class TaskCheck {
                 .build();
         AssignedAllocation allocation = new AssignedAllocation(
                 new AllocationId(1, 1), new Allocation.Slot(job.key(), group.name(), 0), withoutMeta, Held.NONE);
-        variables = new TaskVariables(allocation, bare, NODE, "${node.region}", DIRECTORIES, ports, LIMITS, false);
+        variables = new TaskEnvironment(allocation, bare, NODE, "${node.region}", DIRECTORIES, ports, LIMITS, false);
     }
 
     /** @param driver null if it is not installed here */

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param type what happened, in the words of Nomad's API, such as {@code Started} or {@code Not Restarting}
  * @param timeMs wall clock
- * @param message a sentence for people
+ * @param message a description for people
  * @param details for programs, such as {@code exit_code}
  */
 @Api

@@ -42,7 +42,7 @@ final class TaskRules {
 
     /** @param variables with paths as the machine sees them */
     static List<Rule> of(
-            TaskGroup group, GroupSettings.Task task, TaskLaunch.Directories directories, TaskVariables variables) {
+            TaskGroup group, GroupSettings.Task task, TaskLaunch.Directories directories, TaskEnvironment variables) {
         List<Rule> rules = new ArrayList<>();
         for (int i = 0; i < task.artifacts().size(); i++) {
             Artifact artifact = task.artifacts().get(i);
@@ -113,7 +113,7 @@ final class TaskRules {
     }
 
     /** The download that an artifact describes, not yet begun. */
-    static ArtifactDownload download(Artifact artifact, TaskVariables variables) throws ArtifactFault {
+    static ArtifactDownload download(Artifact artifact, TaskEnvironment variables) throws ArtifactFault {
         Map<String, String> options = new TreeMap<>();
         artifact.options().forEach((name, value) -> options.put(name, variables.replaced(value)));
         Map<String, String> headers = new TreeMap<>();

@@ -426,17 +426,17 @@ final class TaskRunner {
     }
 
     /** For people. */
-    static String sentence(@Nullable Exception fault) {
+    static String message(@Nullable Exception fault) {
         return fault instanceof OperatingFault known
                 ? String.valueOf(known.getMessage())
                 : "the client failed: " + fault;
     }
 
     private void failed(String type, @Nullable Exception fault) {
-        history.failed(type, sentence(fault));
-        boolean isLasting = (fault instanceof DriverFault driver && driver.isLasting())
-                || (fault instanceof ArtifactFault artifact && artifact.isLasting());
-        if (isLasting) {
+        history.failed(type, message(fault));
+        boolean isPermanent = (fault instanceof DriverFault driver && driver.isLasting())
+                || (fault instanceof ArtifactFault artifact && artifact.isPermanent());
+        if (isPermanent) {
             history.add("Not Restarting", "Another attempt would fail as well", FAILS_TASK);
             die(true);
         } else {
@@ -454,8 +454,8 @@ final class TaskRunner {
     }
 
     /** Ends a task that cannot run here, before anything of it has started. */
-    void refuse(String sentence) {
-        history.add("Failed Validation", sentence, FAILS_TASK);
+    void refuse(String message) {
+        history.add("Failed Validation", message, FAILS_TASK);
         die(true);
     }
 

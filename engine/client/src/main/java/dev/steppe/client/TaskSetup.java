@@ -60,7 +60,7 @@ final class TaskSetup {
         driver = parts.driver(task.driver());
     }
 
-    /** Refuses what could never start. Writes nothing and asks nobody. */
+    /** Refuses what could never start. Writes nothing and sends no request. */
     void check() throws DriverFault, ArtifactFault {
         for (TaskRules.Rule rule :
                 TaskRules.of(allocation.group(), settings, directories.of(task.name()), variables(false))) {
@@ -104,7 +104,7 @@ final class TaskSetup {
             linkSharedDirectory(files);
             makeMountPoints(files);
             writePayload(files);
-            TaskVariables onMachine = variables(false);
+            TaskEnvironment onMachine = variables(false);
             for (Artifact artifact : settings.artifacts()) {
                 parts.artifacts().fetch(TaskRules.download(artifact, onMachine), files);
             }
@@ -132,7 +132,7 @@ final class TaskSetup {
         }
         boolean isFilled = false;
         try (TaskFiles files = files()) {
-            TaskVariables onMachine = variables(false);
+            TaskEnvironment onMachine = variables(false);
             for (Artifact artifact : settings.artifacts()) {
                 if (files.isSecret(onMachine.replaced(artifact.destination()))) {
                     parts.artifacts().fetch(TaskRules.download(artifact, onMachine), files);
@@ -233,7 +233,7 @@ final class TaskSetup {
     }
 
     private TaskLaunch describe(String runId, Map<String, String> variablesOfTemplates) throws DriverFault {
-        TaskVariables variables = variables(true);
+        TaskEnvironment variables = variables(true);
         variables.add(variablesOfTemplates);
         return new TaskLaunch(
                 runId,
@@ -280,7 +280,7 @@ final class TaskSetup {
         return new TaskLaunch.Directories(own.task(), own.shared(), own.stdout(), own.stderr(), limits);
     }
 
-    private TaskLaunch.Dns dns(TaskVariables variables) {
+    private TaskLaunch.Dns dns(TaskEnvironment variables) {
         GroupSettings.Dns dns = settings.dns();
         return new TaskLaunch.Dns(
                 dns.servers().stream().map(variables::replaced).toList(),
@@ -305,13 +305,13 @@ final class TaskSetup {
     }
 
     /** What the task mounts of its group's volumes, as this node has them. */
-    private List<TaskLaunch.Mount> mounts(TaskVariables variables) throws DriverFault {
+    private List<TaskLaunch.Mount> mounts(TaskEnvironment variables) throws DriverFault {
         List<TaskLaunch.Mount> mounts = new ArrayList<>();
         for (GroupSettings.Mount mount : settings.mounts()) {
-            VolumeAsk ask = TaskRules.volume(allocation.group(), mount);
-            String source = ask.sourceOf(allocation.slot().ordinal());
+            VolumeAsk request = TaskRules.volume(allocation.group(), mount);
+            String source = request.sourceOf(allocation.slot().ordinal());
             ClientConfig.Volume volume = parts.volumes().find(source);
-            if (ask.kind() != VolumeAsk.Kind.HOST) {
+            if (request.kind() != VolumeAsk.Kind.HOST) {
                 throw DriverFault.lasting(
                         "the volume \"" + mount.volume() + "\" needs a CSI plugin, which clients do not run");
             } else if (volume == null) {
@@ -326,7 +326,7 @@ final class TaskSetup {
             mounts.add(new TaskLaunch.Mount(
                     volume.path(),
                     variables.replaced(mount.destination()),
-                    mount.isReadOnly() || ask.readOnly() || volume.isReadOnly(),
+                    mount.isReadOnly() || request.readOnly() || volume.isReadOnly(),
                     mount.propagation(),
                     mount.selinuxLabel()));
         }
@@ -341,8 +341,8 @@ final class TaskSetup {
     }
 
     /** @param isForTask whether paths are as the task sees them */
-    private TaskVariables variables(boolean isForTask) throws DriverFault {
-        return new TaskVariables(
+    private TaskEnvironment variables(boolean isForTask) throws DriverFault {
+        return new TaskEnvironment(
                 allocation,
                 task,
                 parts.node(),

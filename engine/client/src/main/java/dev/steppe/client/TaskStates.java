@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class TaskStates {
     private TaskStates() {}
 
-    /** One object with a member for each task. */
+    /** One object with a field for each task. */
     public static ObjectNode of(Map<String, TaskState> tasks) {
         ObjectNode states = JsonNodeFactory.instance.objectNode();
         tasks.forEach((name, task) -> {

@@ -40,8 +40,8 @@ final class TaskTemplate {
         if (fault.getCause() instanceof DriverFault unread) {
             return unread;
         }
-        String sentence = "the template of " + file + " " + fault.getMessage();
-        return fault.isPassing() ? DriverFault.passing(sentence) : DriverFault.lasting(sentence);
+        String message = "the template of " + file + " " + fault.getMessage();
+        return fault.isTransient() ? DriverFault.passing(message) : DriverFault.lasting(message);
     }
 
     /** What it reads. */

@@ -25,8 +25,8 @@ final class TemplateFiles {
 
     private final TaskFiles files;
     private final boolean isInPlace;
-    private final TaskVariables onMachine;
-    private final TaskVariables inTask;
+    private final TaskEnvironment onMachine;
+    private final TaskEnvironment inTask;
     private final TaskTemplate.VariableItems items;
 
     /**
@@ -40,8 +40,8 @@ final class TemplateFiles {
     TemplateFiles(
             TaskFiles files,
             boolean isInPlace,
-            TaskVariables onMachine,
-            TaskVariables inTask,
+            TaskEnvironment onMachine,
+            TaskEnvironment inTask,
             TaskTemplate.VariableItems items) {
         this.files = files;
         this.isInPlace = isInPlace;

@@ -84,7 +84,7 @@ final class TemplateUpdates {
     /** The variables that the templates set. */
     SortedMap<String, String> variables() {
         SortedMap<String, String> all = new TreeMap<>();
-        written.forEach(one -> all.putAll(one.variables()));
+        written.forEach(template -> all.putAll(template.variables()));
         return all;
     }
 
@@ -140,9 +140,9 @@ final class TemplateUpdates {
 
     /** The servers may have been out of reach, and will not announce the same change again. */
     private void failed(Map<String, Map<String, String>> items, @Nullable Exception fault) {
-        String message = TaskRunner.sentence(fault);
-        boolean isLasting = fault instanceof DriverFault driver && driver.isLasting();
-        if (isLasting && missing().isPresent()) {
+        String message = TaskRunner.message(fault);
+        boolean isPermanent = fault instanceof DriverFault driver && driver.isLasting();
+        if (isPermanent && missing().isPresent()) {
             task.templatesEnded(fault);
             return;
         }
@@ -150,7 +150,7 @@ final class TemplateUpdates {
             latestFault = message;
             task.record("Template", "The templates stay as they are: " + message);
         }
-        if (!isLasting && news == null) {
+        if (!isPermanent && news == null) {
             news = items;
             writeAfter(RETRY_MS);
         }
@@ -201,13 +201,13 @@ final class TemplateUpdates {
         splay = null;
         List<Change> changes = changes();
         RunningTask running = task.running().orElse(null);
-        if (running != null && changes.stream().anyMatch(one -> one.mode().equals("restart"))) {
+        if (running != null && changes.stream().anyMatch(change -> change.mode().equals("restart"))) {
             task.restart("Template with change_mode restart re-rendered"); // It knows when it starts.
             return;
         }
         known = written;
         if (running != null) {
-            changes.stream().distinct().forEach(one -> tell(one, running));
+            changes.stream().distinct().forEach(change -> tell(change, running));
         }
         task.changed();
     }
@@ -222,22 +222,22 @@ final class TemplateUpdates {
                     },
                     (done, fault) -> {
                         if (fault != null) {
-                            task.record("Signaling", "The signal was not sent: " + TaskRunner.sentence(fault));
+                            task.record("Signaling", "The signal was not sent: " + TaskRunner.message(fault));
                         }
                     });
             return;
         }
         parts.offload(
                 () -> HealthProbe.script(task.setup().replaced(change.command()), change.timeoutMs(), running),
-                (answer, fault) -> {
-                    boolean passes = answer != null && answer.passes();
-                    String reason = answer == null ? TaskRunner.sentence(fault) : answer.output();
-                    String sentence = "Template re-rendered: the script "
+                (response, fault) -> {
+                    boolean passes = response != null && response.passes();
+                    String reason = response == null ? TaskRunner.message(fault) : response.output();
+                    String message = "Template re-rendered: the script "
                             + change.command().get(0) + (passes ? " has run" : " failed: " + reason);
                     if (!passes && change.isVital()) {
-                        task.fail(sentence);
+                        task.fail(message);
                     } else {
-                        task.record("Template", sentence);
+                        task.record("Template", message);
                     }
                 });
     }

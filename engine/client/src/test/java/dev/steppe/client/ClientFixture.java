@@ -117,9 +117,7 @@ final class ClientFixture implements AutoCloseable {
                 + "}]}]}");
     }
 
-    /**
-     * The members of a task that runs a shell script; {@code others} begins with a comma, and may use single quotes.
-     */
+    /** The fields of a task that runs a shell script; {@code others} begins with a comma, and may use single quotes. */
     static String script(String name, String script, String others) {
         String quoted = script.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
         return ("'Name': '" + name + "', 'Driver': 'raw_exec'").replace('\'', '"')

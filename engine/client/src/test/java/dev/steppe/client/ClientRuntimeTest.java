@@ -113,12 +113,12 @@ final class ClientRuntimeTest {
 
     /** Answers every request as a container engine answers the one for its version. */
     private static void serve(ServerSocketChannel engine) {
-        String answer = "HTTP/1.1 200 OK\r\nContent-Length: 17\r\n\r\n{\"Version\": \"29\"}";
+        String response = "HTTP/1.1 200 OK\r\nContent-Length: 17\r\n\r\n{\"Version\": \"29\"}";
         try {
             while (true) {
                 try (SocketChannel connection = engine.accept()) {
                     connection.read(ByteBuffer.allocate(1_024));
-                    connection.write(ByteBuffer.wrap(answer.getBytes(StandardCharsets.US_ASCII)));
+                    connection.write(ByteBuffer.wrap(response.getBytes(StandardCharsets.US_ASCII)));
                 }
             }
         } catch (IOException closed) {

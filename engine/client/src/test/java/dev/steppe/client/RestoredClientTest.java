@@ -42,7 +42,7 @@ final class RestoredClientTest {
     /** Cuts off the end of each file with this name. */
     private static void tear(Path directory, String name) {
         try (Stream<Path> files = Files.walk(directory.resolve("state"))) {
-            for (Path file : files.filter(one -> one.endsWith(name)).toList()) {
+            for (Path file : files.filter(file -> file.endsWith(name)).toList()) {
                 byte[] bytes = Files.readAllBytes(file);
                 Files.write(file, Arrays.copyOf(bytes, bytes.length - 7));
             }

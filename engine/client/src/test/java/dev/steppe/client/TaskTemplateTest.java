@@ -115,10 +115,10 @@ final class TaskTemplateTest {
                 "{{ $x := sprig_dict }}{{ sprig_set $x `self` $x }};levels deep",
                 "{{ divide 0 1 }};has no result for divide",
             })
-    void whatCannotBeRenderedIsRefusedWithASentence(String template, String sentence) {
+    void whatCannotBeRenderedIsRefusedWithAMessage(String template, String message) {
         String refusal =
                 assertThrows(DriverFault.class, () -> rendered(template)).getMessage();
-        assertTrue(refusal.startsWith("the template of local/x ") && refusal.contains(sentence), refusal);
+        assertTrue(refusal.startsWith("the template of local/x ") && refusal.contains(message), refusal);
     }
 
     /** What the agent of Nomad 1.11.3 wrote, with the same variables; no text where it refused the template. */

@@ -232,16 +232,16 @@ final class VolumeTest {
         }
     }
 
-    private static void assertFault(CompletionStage<?> stage, String sentence) {
+    private static void assertFault(CompletionStage<?> stage, String message) {
         Throwable fault = assertThrows(
                         ExecutionException.class,
                         () -> stage.toCompletableFuture().get())
                 .getCause();
-        assertTrue(String.valueOf(fault.getMessage()).contains(sentence), fault.toString());
+        assertTrue(String.valueOf(fault.getMessage()).contains(message), fault.toString());
     }
 
     @Test
-    void aMountThatCannotWorkIsRefusedWithASentence() throws Exception {
+    void aMountThatCannotWorkIsRefusedWithAMessage() throws Exception {
         String config = "{ \"command\": \"true\" }";
         try (ClientFixture fixture = client()) {
             assertRefused(fixture, task("raw_exec", config, "/no/such"), "make it there, or name a path");
@@ -253,9 +253,9 @@ final class VolumeTest {
         }
     }
 
-    private static void assertRefused(ClientFixture fixture, String job, String sentence) throws Exception {
+    private static void assertRefused(ClientFixture fixture, String job, String message) throws Exception {
         AllocationId id = fixture.run(job(job), "web", Held.NONE);
         String description = fixture.await(id, ClientStatus.FAILED).description();
-        assertTrue(description.contains(sentence), description);
+        assertTrue(description.contains(message), description);
     }
 }

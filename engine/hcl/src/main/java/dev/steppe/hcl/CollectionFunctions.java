@@ -80,14 +80,14 @@ final class CollectionFunctions {
                 "keys",
                 1,
                 1,
-                args -> Sequence.ofTexts(List.copyOf(args.map(0).members().keySet())));
+                args -> Sequence.ofTexts(List.copyOf(args.map(0).fields().keySet())));
         functions.add(
                 "values",
                 1,
                 1,
-                args -> Sequence.of(List.copyOf(args.map(0).members().values())));
+                args -> Sequence.of(List.copyOf(args.map(0).fields().values())));
         functions.add("lookup", 2, 3, args -> {
-            HclValue value = args.map(0).members().get(args.text(1));
+            HclValue value = args.map(0).fields().get(args.text(1));
             if (value == null && args.count() == 2) {
                 throw args.fault(1, "is no key of the map; add it, or a third argument for that case");
             }
@@ -97,7 +97,7 @@ final class CollectionFunctions {
             Map<String, HclValue> merged = new TreeMap<>(ValueOrder.OF_TEXTS);
             for (int i = 0; i < args.count(); i++) {
                 if (!(args.value(i) instanceof Null)) {
-                    merged.putAll(args.map(i).members());
+                    merged.putAll(args.map(i).fields());
                 }
             }
             return Mapping.of(merged);
@@ -119,7 +119,7 @@ final class CollectionFunctions {
     private static HclValue length(Arguments arguments) throws HclFault {
         HclValue value = arguments.value(0);
         if (value instanceof Mapping map) {
-            return Num.of(map.members().size());
+            return Num.of(map.fields().size());
         }
         if (value instanceof Text) {
             throw arguments.fault(0, "is a text; use strlen for it");

@@ -83,7 +83,7 @@ public final class Conversion {
         if (value instanceof Sequence list) {
             return list.items();
         }
-        return value instanceof Mapping map ? map.members().values() : null;
+        return value instanceof Mapping map ? map.fields().values() : null;
     }
 
     /**
@@ -123,17 +123,17 @@ public final class Conversion {
 
     private static HclValue like(Mapping map, Mapping others) {
         SortedMap<String, HclValue> fields = new TreeMap<>(ValueOrder.OF_TEXTS);
-        if (map.members().keySet().equals(others.members().keySet())) {
-            map.members().forEach((key, value) -> {
-                HclValue other = others.members().get(key);
+        if (map.fields().keySet().equals(others.fields().keySet())) {
+            map.fields().forEach((key, value) -> {
+                HclValue other = others.fields().get(key);
                 fields.put(key, other == null ? value : like(value, other));
             });
         } else {
-            List<HclValue> all = new ArrayList<>(map.members().values());
-            all.addAll(others.members().values());
+            List<HclValue> all = new ArrayList<>(map.fields().values());
+            all.addAll(others.fields().values());
             List<HclValue> values = unified(all);
             int next = 0;
-            for (String key : map.members().keySet()) {
+            for (String key : map.fields().keySet()) {
                 fields.put(key, values.get(next++));
             }
         }

@@ -5,12 +5,12 @@ import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.Expression.Binary;
 import dev.steppe.hcl.Expression.Call;
 import dev.steppe.hcl.Expression.Conditional;
+import dev.steppe.hcl.Expression.Field;
+import dev.steppe.hcl.Expression.Fields;
 import dev.steppe.hcl.Expression.Group;
 import dev.steppe.hcl.Expression.Items;
 import dev.steppe.hcl.Expression.Literal;
 import dev.steppe.hcl.Expression.Loop;
-import dev.steppe.hcl.Expression.Member;
-import dev.steppe.hcl.Expression.Members;
 import dev.steppe.hcl.Expression.Name;
 import dev.steppe.hcl.Expression.Template;
 import dev.steppe.hcl.Expression.Traversal;
@@ -160,7 +160,7 @@ public final class Evaluator {
             }
             return Sequence.of(values);
         }
-        if (expression instanceof Members fields) {
+        if (expression instanceof Fields fields) {
             return fields(fields, scope);
         }
         return expression instanceof Loop loop
@@ -243,9 +243,9 @@ public final class Evaluator {
         }
     }
 
-    private HclValue fields(Members fields, Scope scope) throws HclFault {
+    private HclValue fields(Fields fields, Scope scope) throws HclFault {
         Map<String, HclValue> values = new TreeMap<>(ValueOrder.OF_TEXTS);
-        for (Member field : fields.members()) {
+        for (Field field : fields.fields()) {
             values.put(key(evaluate(field.key(), scope), field.key().place()), evaluate(field.value(), scope));
         }
         return Mapping.of(values);

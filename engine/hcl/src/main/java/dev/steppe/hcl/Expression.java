@@ -41,10 +41,10 @@ public sealed interface Expression {
     record Items(List<Expression> items, Place place) implements Expression {}
 
     /** <code>{members}</code>. */
-    record Members(List<Member> members, Place place) implements Expression {}
+    record Fields(List<Field> fields, Place place) implements Expression {}
 
-    /** A field of {@link Members}. */
-    record Member(Expression key, Expression value) {}
+    /** An entry of {@link Fields}. */
+    record Field(Expression key, Expression value) {}
 
     /** An expression in parentheses. */
     record Group(Expression inner, Place place) implements Expression {}

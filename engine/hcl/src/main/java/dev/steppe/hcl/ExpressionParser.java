@@ -4,12 +4,12 @@ import dev.steppe.hcl.Expression.Binary;
 import dev.steppe.hcl.Expression.Binding;
 import dev.steppe.hcl.Expression.Call;
 import dev.steppe.hcl.Expression.Conditional;
+import dev.steppe.hcl.Expression.Field;
+import dev.steppe.hcl.Expression.Fields;
 import dev.steppe.hcl.Expression.Group;
 import dev.steppe.hcl.Expression.Items;
 import dev.steppe.hcl.Expression.Literal;
 import dev.steppe.hcl.Expression.Loop;
-import dev.steppe.hcl.Expression.Member;
-import dev.steppe.hcl.Expression.Members;
 import dev.steppe.hcl.Expression.Name;
 import dev.steppe.hcl.Expression.Operator;
 import dev.steppe.hcl.Expression.Result;
@@ -289,7 +289,7 @@ final class ExpressionParser {
             closes("}", place);
             return loop;
         }
-        List<Member> fields = new ArrayList<>();
+        List<Field> fields = new ArrayList<>();
         cursor.skip();
         while (!cursor.sees("}")) {
             fields.add(field());
@@ -297,11 +297,11 @@ final class ExpressionParser {
             cursor.skip();
         }
         closes("}", place);
-        return new Members(List.copyOf(fields), place);
+        return new Fields(List.copyOf(fields), place);
     }
 
     /** A key and its value; a comma or the end of the line ends it. */
-    private Member field() throws HclFault {
+    private Field field() throws HclFault {
         Place place = cursor.place();
         int start = cursor.offset();
         String name = cursor.seesIdentifier() ? cursor.identifier() : "";
@@ -327,7 +327,7 @@ final class ExpressionParser {
         if (!cursor.eats(",") && !cursor.sees("}") && !cursor.sees("\n")) {
             throw cursor.fault("A comma, a new line or a } must stand here, not " + cursor.shown());
         }
-        return new Member(key, value);
+        return new Field(key, value);
     }
 
     private boolean seesLoop() throws HclFault {

@@ -62,11 +62,11 @@ public final class HclFile {
 
     /** The fields of a map as attributes. */
     static HclBody ofFields(Expression map) throws HclFault {
-        if (!(map instanceof Expression.Members object)) {
+        if (!(map instanceof Expression.Fields object)) {
             throw new HclFault(map.place(), "A map must stand here; write { name = value }");
         }
         Map<String, Attribute> attributes = new LinkedHashMap<>();
-        for (Expression.Member field : object.members()) {
+        for (Expression.Field field : object.fields()) {
             Place place = field.key().place();
             if (!(field.key() instanceof Expression.Literal key && key.value() instanceof HclValue.Text name)) {
                 throw new HclFault(place, "The name must be a plain text");

@@ -2,9 +2,9 @@ package dev.steppe.hcl;
 
 import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.Expression.Call;
+import dev.steppe.hcl.Expression.Field;
+import dev.steppe.hcl.Expression.Fields;
 import dev.steppe.hcl.Expression.Items;
-import dev.steppe.hcl.Expression.Member;
-import dev.steppe.hcl.Expression.Members;
 import dev.steppe.hcl.Expression.Name;
 import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Null;
@@ -48,11 +48,11 @@ public sealed interface HclType {
     }
 
     /** {@code object}: a map with a type for each key, some of which may be absent. */
-    record Structure(SortedMap<String, HclType> members, TreeSet<String> optional) implements HclType {
+    record Structure(SortedMap<String, HclType> fields, TreeSet<String> optional) implements HclType {
         @Override
         public String text() {
             List<String> texts = new ArrayList<>();
-            members.forEach((name, type) -> texts.add(
+            fields.forEach((name, type) -> texts.add(
                     name + " = " + (optional.contains(name) ? "optional(" + type.text() + ")" : type.text())));
             return "object({" + String.join(", ", texts) + "})";
         }
@@ -82,8 +82,8 @@ public sealed interface HclType {
                 }
                 return new Tuple(types);
             }
-            if (call.name().equals("object") && argument instanceof Members members) {
-                return structure(members, budget);
+            if (call.name().equals("object") && argument instanceof Fields fields) {
+                return structure(fields, budget);
             }
         }
         throw new HclFault(
@@ -91,15 +91,15 @@ public sealed interface HclType {
                 "The type must be string, number, bool, any, list(…), set(…), map(…), object({…}) or tuple([…])");
     }
 
-    private static Structure structure(Members members, WorkBudget budget) throws HclFault {
+    private static Structure structure(Fields fields, WorkBudget budget) throws HclFault {
         SortedMap<String, HclType> types = new TreeMap<>(ValueOrder.OF_TEXTS);
         TreeSet<String> optional = new TreeSet<>();
-        for (Member member : members.members()) {
-            String name = member.key() instanceof Expression.Literal literal ? Conversion.text(literal.value()) : null;
+        for (Field field : fields.fields()) {
+            String name = field.key() instanceof Expression.Literal literal ? Conversion.text(literal.value()) : null;
             if (name == null) {
-                throw new HclFault(member.key().place(), "The name of a member must be plain text");
+                throw new HclFault(field.key().place(), "The name of a member must be plain text");
             }
-            Expression type = member.value();
+            Expression type = field.value();
             if (type instanceof Call call
                     && call.name().equals("optional")
                     && call.arguments().size() == 1) {
@@ -125,11 +125,11 @@ public sealed interface HclType {
             return simple(simple.text(), value, place);
         }
         if (this instanceof Of of && of.collection().equals("map") && value instanceof Mapping map) {
-            SortedMap<String, HclValue> members = new TreeMap<>(ValueOrder.OF_TEXTS);
-            for (String key : map.members().keySet()) {
-                members.put(key, of.items().convert(map.members().get(key), place, budget));
+            SortedMap<String, HclValue> fields = new TreeMap<>(ValueOrder.OF_TEXTS);
+            for (String key : map.fields().keySet()) {
+                fields.put(key, of.items().convert(map.fields().get(key), place, budget));
             }
-            return Mapping.of(members);
+            return Mapping.of(fields);
         }
         if (this instanceof Of of && !of.collection().equals("map") && value instanceof Sequence list) {
             Collection<HclValue> unified =
@@ -157,19 +157,19 @@ public sealed interface HclType {
 
     private static HclValue structure(Structure structure, Mapping map, Place place, WorkBudget budget)
             throws HclFault {
-        SortedMap<String, HclValue> members = new TreeMap<>(ValueOrder.OF_TEXTS);
-        for (String name : structure.members().keySet()) {
+        SortedMap<String, HclValue> fields = new TreeMap<>(ValueOrder.OF_TEXTS);
+        for (String name : structure.fields().keySet()) {
             budget.spend((long) WorkBudget.VALUE_STEPS + name.length());
-            HclValue member = map.members().get(name);
-            if (member == null && !structure.optional().contains(name)) {
+            HclValue field = map.fields().get(name);
+            if (field == null && !structure.optional().contains(name)) {
                 throw new HclFault(
                         place, () -> "The value lacks " + Excerpt.of(name) + "; its type is " + structure.text());
             }
-            members.put(
+            fields.put(
                     name,
-                    member == null ? new Null() : structure.members().get(name).convert(member, place, budget));
+                    field == null ? new Null() : structure.fields().get(name).convert(field, place, budget));
         }
-        return Mapping.of(members);
+        return Mapping.of(fields);
     }
 
     private HclValue simple(String type, HclValue value, Place place) throws HclFault {

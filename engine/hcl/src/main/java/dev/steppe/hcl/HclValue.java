@@ -109,7 +109,7 @@ public sealed interface HclValue {
     }
 
     /** A map; keys are ordered by code point. */
-    record Mapping(SortedMap<String, HclValue> members, long weight, int depth) implements HclValue {
+    record Mapping(SortedMap<String, HclValue> fields, long weight, int depth) implements HclValue {
         /** The map of {@code fields}. */
         public static Mapping of(Map<String, HclValue> fields) {
             TreeMap<String, HclValue> ordered = new TreeMap<>(ValueOrder.OF_TEXTS);

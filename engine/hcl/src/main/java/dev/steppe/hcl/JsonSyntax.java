@@ -50,13 +50,13 @@ final class JsonSyntax {
             throw new HclFault(place, "The file is nested deeper than " + Cursor.DEPTH_MAX + " levels; flatten it");
         }
         if (parser.currentToken() == JsonToken.START_OBJECT) {
-            List<Expression.Member> fields = new ArrayList<>();
+            List<Expression.Field> fields = new ArrayList<>();
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 Expression name = new Expression.Literal(new HclValue.Text(parser.currentName()), place(parser));
                 parser.nextToken();
-                fields.add(new Expression.Member(name, value(parser, depth + 1)));
+                fields.add(new Expression.Field(name, value(parser, depth + 1)));
             }
-            return new Expression.Members(fields, place);
+            return new Expression.Fields(fields, place);
         }
         if (parser.currentToken() == JsonToken.START_ARRAY) {
             List<Expression> items = new ArrayList<>();

@@ -39,14 +39,14 @@ final class JsonWriter {
             json.append(list.items().isEmpty() ? "[]" : "]");
         } else if (value instanceof Mapping map) {
             String separator = "{";
-            for (Map.Entry<String, HclValue> field : map.members().entrySet()) {
+            for (Map.Entry<String, HclValue> field : map.fields().entrySet()) {
                 json.append(separator);
                 quote(field.getKey());
                 json.append(':');
                 write(field.getValue());
                 separator = ",";
             }
-            json.append(map.members().isEmpty() ? "{}" : "}");
+            json.append(map.fields().isEmpty() ? "{}" : "}");
         } else {
             json.append(value.kind());
         }

@@ -40,7 +40,7 @@ final class LoopRun {
                 entries.add(new Entry(list.isSet() ? item : Num.of(entries.size()), item));
             }
         } else if (collection instanceof Mapping map) {
-            map.members().forEach((key, value) -> entries.add(new Entry(new Text(key), value)));
+            map.fields().forEach((key, value) -> entries.add(new Entry(new Text(key), value)));
         } else {
             throw new HclFault(place, "The loop runs over " + Excerpt.of(collection) + "; it must be a list or a map");
         }

@@ -99,13 +99,13 @@ final class Steps {
             throw new HclFault(
                     place, "There is no " + Excerpt.of(name) + " in " + Excerpt.of(value) + "; only a map has members");
         }
-        HclValue field = map.members().get(name);
+        HclValue field = map.fields().get(name);
         if (field == null) {
             throw new HclFault(
                     place,
                     () -> "The map has no member " + Excerpt.of(name)
                             + NearestName.advice(
-                                    name, map.members().keySet(), "add it, or write lookup(map, key, default)"));
+                                    name, map.fields().keySet(), "add it, or write lookup(map, key, default)"));
         }
         return field;
     }

@@ -45,10 +45,8 @@ final class ValueOrder implements Comparator<HclValue> {
             return compareAll(a.items(), b.items(), this);
         }
         if (left instanceof Mapping a && right instanceof Mapping b) {
-            int keys = compareAll(a.members().keySet(), b.members().keySet(), OF_TEXTS);
-            return keys != 0
-                    ? keys
-                    : compareAll(a.members().values(), b.members().values(), this);
+            int keys = compareAll(a.fields().keySet(), b.fields().keySet(), OF_TEXTS);
+            return keys != 0 ? keys : compareAll(a.fields().values(), b.fields().values(), this);
         }
         return Integer.compare(rank(left), rank(right));
     }

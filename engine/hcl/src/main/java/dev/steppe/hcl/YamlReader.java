@@ -155,8 +155,8 @@ final class YamlReader {
             if (!(source instanceof Mapping map)) {
                 throw fault(key, "<< merges " + source.kind() + "; it must be a map or a list of maps");
             }
-            budget.spend((long) WorkBudget.VALUE_STEPS * map.members().size());
-            map.members().forEach(fields::putIfAbsent);
+            budget.spend((long) WorkBudget.VALUE_STEPS * map.fields().size());
+            map.fields().forEach(fields::putIfAbsent);
         }
     }
 }

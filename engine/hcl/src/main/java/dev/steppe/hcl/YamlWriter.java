@@ -25,7 +25,7 @@ final class YamlWriter {
 
     private static boolean isBlock(HclValue value) {
         return (value instanceof Sequence list && !list.items().isEmpty())
-                || (value instanceof Mapping map && !map.members().isEmpty());
+                || (value instanceof Mapping map && !map.fields().isEmpty());
     }
 
     /** Writes a value from the current position; its further lines begin with {@code indentation} blanks. */
@@ -39,7 +39,7 @@ final class YamlWriter {
                 isFirst = false;
             }
         } else if (value instanceof Mapping map && isBlock(map)) {
-            for (Map.Entry<String, HclValue> field : map.members().entrySet()) {
+            for (Map.Entry<String, HclValue> field : map.fields().entrySet()) {
                 indent(isFirst ? 0 : indentation);
                 quote(field.getKey());
                 yaml.append(':');

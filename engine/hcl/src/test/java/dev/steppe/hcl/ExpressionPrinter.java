@@ -5,11 +5,11 @@ import dev.steppe.hcl.Expression.Binary;
 import dev.steppe.hcl.Expression.Binding;
 import dev.steppe.hcl.Expression.Call;
 import dev.steppe.hcl.Expression.Conditional;
+import dev.steppe.hcl.Expression.Fields;
 import dev.steppe.hcl.Expression.Group;
 import dev.steppe.hcl.Expression.Items;
 import dev.steppe.hcl.Expression.Literal;
 import dev.steppe.hcl.Expression.Loop;
-import dev.steppe.hcl.Expression.Members;
 import dev.steppe.hcl.Expression.Name;
 import dev.steppe.hcl.Expression.Result;
 import dev.steppe.hcl.Expression.Step;
@@ -53,8 +53,8 @@ final class ExpressionPrinter {
         if (tree instanceof Items items) {
             return "[" + joined(items.items()) + "]";
         }
-        if (tree instanceof Members fields) {
-            return fields.members().stream()
+        if (tree instanceof Fields fields) {
+            return fields.fields().stream()
                     .map(field -> text(field.key()) + " = " + text(field.value()))
                     .collect(Collectors.joining(", ", "{", "}"));
         }

@@ -6,12 +6,12 @@ import dev.steppe.hcl.Expression.Binary;
 import dev.steppe.hcl.Expression.Binding;
 import dev.steppe.hcl.Expression.Call;
 import dev.steppe.hcl.Expression.Conditional;
+import dev.steppe.hcl.Expression.Field;
+import dev.steppe.hcl.Expression.Fields;
 import dev.steppe.hcl.Expression.Group;
 import dev.steppe.hcl.Expression.Items;
 import dev.steppe.hcl.Expression.Literal;
 import dev.steppe.hcl.Expression.Loop;
-import dev.steppe.hcl.Expression.Member;
-import dev.steppe.hcl.Expression.Members;
 import dev.steppe.hcl.Expression.Name;
 import dev.steppe.hcl.Expression.Operator;
 import dev.steppe.hcl.Expression.Result;
@@ -86,11 +86,11 @@ final class ExpressionRoundTripTest {
             case 0 -> new Group(tree(inner), AT);
             case 1 -> new Items(trees(inner), AT);
             case 2 -> {
-                List<Member> fields = new ArrayList<>();
+                List<Field> fields = new ArrayList<>();
                 for (Expression value : trees(inner)) {
-                    fields.add(new Member(random.nextBoolean() ? text() : new Group(tree(inner), AT), value));
+                    fields.add(new Field(random.nextBoolean() ? text() : new Group(tree(inner), AT), value));
                 }
-                yield new Members(List.copyOf(fields), AT);
+                yield new Fields(List.copyOf(fields), AT);
             }
             case 3 -> {
                 List<Expression> arguments = trees(inner);

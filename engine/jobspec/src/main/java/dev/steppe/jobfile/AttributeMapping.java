@@ -132,7 +132,7 @@ final class AttributeMapping {
             return null;
         }
         Map<String, Json> fields = new LinkedHashMap<>();
-        for (Map.Entry<String, HclValue> field : map.members().entrySet()) {
+        for (Map.Entry<String, HclValue> field : map.fields().entrySet()) {
             Json item = json(field.getValue(), written, kind);
             if (item == null) {
                 throw misfit(written.place(), field.getValue(), kind);
@@ -159,7 +159,7 @@ final class AttributeMapping {
         }
         if (value instanceof Mapping map) {
             Map<String, Json> fields = new LinkedHashMap<>();
-            map.members().forEach((name, field) -> fields.put(name, free(field, place)));
+            map.fields().forEach((name, field) -> fields.put(name, free(field, place)));
             return new Json.Obj(fields, place);
         }
         return new Json.Null(place);

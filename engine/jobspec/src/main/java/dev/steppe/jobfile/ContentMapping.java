@@ -36,7 +36,7 @@ final class ContentMapping {
             Json.Place place = AttributeMapping.place(at);
             Json json = AttributeMapping.free(value, place);
             if (!(json instanceof Json.Null)) {
-                boolean isLikeBlock = attribute.value() instanceof Expression.Members;
+                boolean isLikeBlock = attribute.value() instanceof Expression.Fields;
                 fields.put(attribute.name(), isLikeBlock ? new Json.Arr(List.of(json), place) : json);
             }
         }

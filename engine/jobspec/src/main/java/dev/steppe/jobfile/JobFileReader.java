@@ -61,6 +61,6 @@ public final class JobFileReader {
 
     private static HclProblem plain(String name, DocumentProblem problem) {
         String subject = problem.field().isEmpty() ? "The document" : problem.field();
-        return new HclProblem(name, new Place(problem.line(), problem.column()), subject + " " + problem.breach());
+        return new HclProblem(name, new Place(problem.line(), problem.column()), subject + " " + problem.violation());
     }
 }

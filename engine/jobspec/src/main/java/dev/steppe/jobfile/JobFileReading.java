@@ -13,7 +13,7 @@ public sealed interface JobFileReading {
      */
     default Job orElseThrow() {
         if (this instanceof Refused refused) {
-            throw new IllegalArgumentException(String.join("\n", refused.sentences()));
+            throw new IllegalArgumentException(String.join("\n", refused.messages()));
         }
         return ((Accepted) this).job();
     }
@@ -33,7 +33,7 @@ public sealed interface JobFileReading {
         }
 
         /** One message for each problem, with file, line and column. */
-        public List<String> sentences() {
+        public List<String> messages() {
             return problems.stream().map(HclProblem::text).toList();
         }
     }

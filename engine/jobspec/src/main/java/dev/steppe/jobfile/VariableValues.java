@@ -38,7 +38,7 @@ final class VariableValues implements Scope.Namespace {
         if (value instanceof HclValue.Sequence list) {
             list.items().forEach(item -> hide(variable, item));
         } else if (value instanceof HclValue.Mapping map) {
-            map.members().values().forEach(field -> hide(variable, field));
+            map.fields().values().forEach(field -> hide(variable, field));
         } else {
             findings.hide(String.valueOf(Conversion.text(value)));
         }

@@ -54,7 +54,7 @@ final class WrittenNames {
             }
         }
         String value = at instanceof Json.Text text && missing.isEmpty() ? text.value() : null;
-        String message = (subject.isEmpty() ? "The job" : subject) + " " + inWordsOfFile(problem.breach(), value);
+        String message = (subject.isEmpty() ? "The job" : subject) + " " + inWordsOfFile(problem.violation(), value);
         return new HclProblem(file, new Place(problem.line(), problem.column()), message);
     }
 

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * What a client reads of a group: the members of the job file that the scheduler does not interpret, with their
+ * What a client reads of a group: the fields of the job file that the scheduler does not interpret, with their
  * defaults. Targets such as {@code ${attr.kernel.name}} are not replaced yet.
  *
  * @param shutdownDelayMs from the removal of the services to the stop of the tasks
@@ -179,7 +179,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
     }
 
     /**
-     * A question whose answer tells whether a service works.
+     * A question whose response tells whether a service works.
      *
      * @param kind {@code tcp}, {@code http}, {@code grpc} or {@code script}
      * @param portLabel empty = the service's

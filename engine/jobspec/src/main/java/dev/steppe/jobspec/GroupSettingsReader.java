@@ -142,7 +142,7 @@ public final class GroupSettingsReader {
 
     /** Reports the malformed fields of a job, group or task, and those that nothing has read. */
     private void finish(ObjectReader owner) {
-        owner.problems().found().forEach(problem -> add(Severity.INVALID, problem.field(), problem.breach()));
+        owner.problems().found().forEach(problem -> add(Severity.INVALID, problem.field(), problem.violation()));
         owner.unread()
                 .forEach(field -> add(Severity.IGNORED, field, "has no effect: neither servers nor clients read it"));
     }

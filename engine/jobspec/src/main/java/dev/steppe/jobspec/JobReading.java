@@ -24,9 +24,9 @@ public sealed interface JobReading {
             problems = List.copyOf(problems);
         }
 
-        /** The sentences of all problems. */
-        public List<String> sentences() {
-            return problems.stream().map(DocumentProblem::sentence).toList();
+        /** The messages of all problems. */
+        public List<String> messages() {
+            return problems.stream().map(DocumentProblem::message).toList();
         }
     }
 }

@@ -145,6 +145,6 @@ public record JobRequest(
 
     private static String message(DocumentProblem problem) {
         String position = " (line " + problem.line() + ", column " + problem.column() + ")";
-        return problem.sentence().replace(position, "");
+        return problem.message().replace(position, "");
     }
 }

@@ -52,7 +52,7 @@ public record TaskAction(String name, String command, List<String> arguments) {
             }
             actions.add(action);
         }
-        reader.problems().found().forEach(problem -> problems.accept(problem.field(), problem.breach()));
+        reader.problems().found().forEach(problem -> problems.accept(problem.field(), problem.violation()));
         return actions;
     }
 

@@ -131,7 +131,7 @@ final class JobFileTest {
         for (Case example : GoldenCases.read(JobFileTest.class, "mistakes.txt").cases()) {
             JobFileReading reading = read(example.input());
             String messages = reading instanceof JobFileReading.Refused refused
-                    ? String.join(" | ", refused.sentences())
+                    ? String.join(" | ", refused.messages())
                     : "accepted";
             if (!messages.equals(example.expected())) {
                 differences.add("### " + example.title() + "\n" + example.input() + "=> " + messages);

@@ -160,6 +160,6 @@ final class JobVariablesTest {
         assertEquals(
                 List.of("job.json: The file is in JSON, which has no variables; write the job in HCL to use them"
                         + " (line 1, column 1)"),
-                ((JobFileReading.Refused) reading).sentences());
+                ((JobFileReading.Refused) reading).messages());
     }
 }

@@ -77,7 +77,7 @@ final class SavedJobFilesTest {
         assertEquals(
                 "[job.hcl: The file is not UTF-8; save it as UTF-8 (line 2, column 14)]",
                 assertInstanceOf(JobFileReading.Refused.class, read(latin))
-                        .sentences()
+                        .messages()
                         .toString());
     }
 
@@ -111,7 +111,7 @@ final class SavedJobFilesTest {
                 }
                 """;
         String messages = assertInstanceOf(JobFileReading.Refused.class, read(file.getBytes(StandardCharsets.UTF_8)))
-                .sentences()
+                .messages()
                 .toString();
         assertTrue(messages.contains(" bytes as a JSON document; it may have at most 1048576"), messages);
     }

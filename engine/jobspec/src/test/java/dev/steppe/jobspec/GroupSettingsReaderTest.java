@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What clients read of the members that the scheduler does not interpret. */
+/** What clients read of the fields that the scheduler does not interpret. */
 final class GroupSettingsReaderTest {
     private static GroupSettings read(String type, String group, String task, List<String> problems) {
         String document = "{'ID': 'a', 'Type': '" + type + "', 'TaskGroups': [{'Name': 'g'" + group
@@ -38,7 +38,7 @@ final class GroupSettingsReaderTest {
     @Test
     void policiesOfTheTaskComeFirst() {
         List<String> problems = new ArrayList<>();
-        // RenderTemplates and Disabled are stored apart from the other members of their objects.
+        // RenderTemplates and Disabled are stored apart from the other fields of their objects.
         String group = ", 'RestartPolicy': {'Attempts': 7, 'Delay': 1000000000, 'Mode': 'delay'}";
         String task = ", 'RestartPolicy': {'Attempts': 1, 'RenderTemplates': true}"
                 + ", 'LogConfig': {'MaxFiles': 2, 'Disabled': true}, 'KillSignal': 'SIGINT'"
@@ -68,9 +68,9 @@ final class GroupSettingsReaderTest {
                 problems);
     }
 
-    /** Nomad's command sends every member, also those that the job file does not have. */
+    /** Nomad's command sends every field, also those that the job file does not have. */
     @Test
-    void emptyMembersCountAsMissing() {
+    void emptyFieldsCountAsMissing() {
         List<String> problems = new ArrayList<>();
         String services = ", 'Services': [{'Name': 's', 'TaskName': 't', 'OnUpdate': 'ignore_warnings',"
                 + " 'CheckRestart': {'Limit': 3, 'Grace': 5000000000},"

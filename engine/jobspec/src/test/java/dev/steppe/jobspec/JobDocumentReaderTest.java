@@ -175,7 +175,7 @@ final class JobDocumentReaderTest {
     void refusesWithOneMessage(String file, String message) throws IOException {
         JobReading.Refused refused =
                 assertInstanceOf(JobReading.Refused.class, JobDocumentReader.read(file("/jobs/" + file)));
-        assertEquals(List.of(message), refused.sentences());
+        assertEquals(List.of(message), refused.messages());
     }
 
     @ParameterizedTest
@@ -265,9 +265,9 @@ final class JobDocumentReaderTest {
                 assertInstanceOf(JobReading.Refused.class, JobDocumentReader.read(file("/jobs/cut-off.json")));
         assertEquals(1, refused.problems().size());
         assertTrue(
-                refused.sentences().get(0).startsWith("The document is not JSON: "),
-                refused.sentences().get(0));
-        assertTrue(refused.problems().get(0).line() >= 4, refused.sentences().get(0));
+                refused.messages().get(0).startsWith("The document is not JSON: "),
+                refused.messages().get(0));
+        assertTrue(refused.problems().get(0).line() >= 4, refused.messages().get(0));
     }
 
     @Test
@@ -298,7 +298,7 @@ final class JobDocumentReaderTest {
         JobReading.Refused refused = assertInstanceOf(
                 JobReading.Refused.class,
                 JobDocumentReader.read(new byte[] {'{', '\n', '"', (byte) 0xff, '"', ':', '1', '}'}));
-        assertEquals(List.of("The document is not UTF-8; save it as UTF-8 (line 2, column 2)"), refused.sentences());
+        assertEquals(List.of("The document is not UTF-8; save it as UTF-8 (line 2, column 2)"), refused.messages());
     }
 
     @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
@@ -314,7 +314,7 @@ final class JobDocumentReaderTest {
         if (reading instanceof JobReading.Refused refused) {
             assertTrue(refused.problems().size() >= 1);
             refused.problems()
-                    .forEach(problem -> assertTrue(problem.line() >= 1 && problem.column() >= 1, problem.sentence()));
+                    .forEach(problem -> assertTrue(problem.line() >= 1 && problem.column() >= 1, problem.message()));
         } else if (reading instanceof JobReading.Accepted accepted) {
             assertEquals(List.of(), JobRules.check(accepted.job()));
         }
@@ -349,7 +349,7 @@ final class JobDocumentReaderTest {
         JobReading.Refused refused =
                 assertInstanceOf(JobReading.Refused.class, JobDocumentReader.read(bytes(document)));
         assertEquals(1, refused.problems().size());
-        String message = refused.sentences().get(0);
+        String message = refused.messages().get(0);
         return message.substring("The document ".length(), message.indexOf(" (line"));
     }
 

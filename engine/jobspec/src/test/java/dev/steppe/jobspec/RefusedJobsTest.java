@@ -63,8 +63,8 @@ final class RefusedJobsTest {
                 JobReading.Refused.class, JobDocumentReader.read(document.getBytes(StandardCharsets.UTF_8)), document);
         assertEquals(
                 List.of(message),
-                refused.sentences().stream()
-                        .map(sentence -> sentence.replaceFirst(" \\(line \\d+, column \\d+\\)$", ""))
+                refused.messages().stream()
+                        .map(reason -> reason.replaceFirst(" \\(line \\d+, column \\d+\\)$", ""))
                         .toList());
     }
 }

@@ -1,9 +1,9 @@
 package dev.steppe.model.config;
 
 /**
- * Changes to the results of apply since the first release. Replaying a log must produce the same state on every server
- * and in every build, so the state has a level: a rule applies from its level on, and below it apply behaves as before.
- * The leader raises the level once every server of the region runs a build that supports it.
+ * Changes to the results of apply since level 0. Replaying a log must produce the same state on every server and in
+ * every build, so the state has a level: a rule applies from its level on, and below it apply behaves as before. The
+ * leader raises the level once every server of the region runs a build that supports it.
  *
  * <p>To change a result of apply: add a constant with the next unreleased level, keep the old branch, and check
  * {@code state.follows(ApplyRule.X)}.

@@ -21,7 +21,7 @@ public record KeyValue(String key, Opaque value, long createIndex, long modifyIn
         Required.value("KeyValue.value", value);
     }
 
-    /** Why nothing can be stored under {@code key}, a message; empty if something can. */
+    /** Why nothing can be stored under {@code key}; empty if something can. */
     public static String refusal(String key) {
         if (key.isEmpty()) {
             return "a key of a value is empty; name it";

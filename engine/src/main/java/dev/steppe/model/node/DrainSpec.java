@@ -59,7 +59,7 @@ public record DrainSpec(long deadlineMs, boolean ignoresSystemJobs, SortedMap<St
         return new DrainSpec(deadlineMs, ignoresSystemJobs, newMeta);
     }
 
-    /** Why no node can be drained like this, a message; empty if one can. */
+    /** Why no node can be drained like this; empty if one can. */
     public String refusal() {
         if (deadlineMs < AT_ONCE || deadlineMs > DEADLINE_MAX_MS) {
             return "a drain has a deadline of " + deadlineMs + " ms; give 1 to " + DEADLINE_MAX_MS + ", " + NO_DEADLINE

@@ -26,7 +26,7 @@ public record RolloutReport(JobKey job, String rolloutId, long version, List<Reg
      * @param version that runs there; -1 if none does
      * @param sinceMs for how long it has had this status
      * @param dueMs in how long it fails without progress, or goes on
-     * @param waitsFor what has to happen next, a message; empty if it waits for nothing
+     * @param waitsFor what has to happen next; empty if it waits for nothing
      * @param ageMs how long ago the region was read; 0 = just now
      */
     public record RegionPart(

@@ -83,7 +83,7 @@ public sealed interface RolloutEvent {
      * The response to a {@link RolloutIntent.Stage} or {@link RolloutIntent.Move}.
      *
      * @param view the state of the region afterwards; null if UNKNOWN
-     * @param detail why it was refused; a message, else empty
+     * @param detail why it was refused, else empty
      */
     record Answered(
             long requestId,

@@ -71,7 +71,7 @@ public sealed interface RolloutIntent {
     /**
      * The response to an operator's command ({@link RolloutEvent.Commanded}); {@code requestId} is its ticket.
      *
-     * @param refusal what was not done, a message; empty if all was
+     * @param refusal what was not done; empty if all was
      * @param report the rollout afterwards; null if there is none
      */
     record Report(long requestId, String refusal, @Nullable RolloutReport report) implements RolloutIntent {}

@@ -78,7 +78,7 @@ public final class Console {
             return exitCode;
         }
         if (loss instanceof Outputs.Loss.Unwritten unwritten) {
-            command.getErr().println(unwritten.sentence());
+            command.getErr().println(unwritten.message());
             command.getErr().flush();
             return ERROR_EXIT_CODE;
         }
@@ -111,7 +111,7 @@ public final class Console {
 
     private static int notUnderstood(ParameterException refusal, String[] arguments) {
         PrintWriter err = refusal.getCommandLine().getErr();
-        err.println(OptionValues.sentence(refusal) + " (see "
+        err.println(OptionValues.message(refusal) + " (see "
                 + refusal.getCommandLine().getCommandSpec().qualifiedName() + " --help)");
         err.flush();
         return USAGE_EXIT_CODE;

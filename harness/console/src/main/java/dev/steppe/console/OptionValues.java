@@ -51,8 +51,8 @@ final class OptionValues {
         }
     }
 
-    /** What is wrong with the arguments, in one sentence. */
-    static String sentence(ParameterException refusal) {
+    /** What is wrong with the arguments, in a message. */
+    static String message(ParameterException refusal) {
         ArgSpec argument = refusal.getArgSpec();
         if (argument instanceof OptionSpec option && refusal.getCause() instanceof TypeConversionException cause) {
             return option.converters().length > 0 || accepted(option).isEmpty()
@@ -70,7 +70,7 @@ final class OptionValues {
     private static String name(OptionSpec option, @Nullable ParseResult parsed) {
         List<String> typed = parsed == null ? List.of() : parsed.originalArgs();
         return Arrays.stream(option.names())
-                .filter(name -> typed.stream().anyMatch(one -> one.equals(name) || one.startsWith(name + "=")))
+                .filter(name -> typed.stream().anyMatch(word -> word.equals(name) || word.startsWith(name + "=")))
                 .findFirst()
                 .orElse(option.names()[0]);
     }
@@ -114,15 +114,15 @@ final class OptionValues {
 
     /** As it is written on the command line. */
     private static String plain(@Nullable Object value) {
-        if (value instanceof Enum<?> one) {
-            return one.name().toLowerCase(Locale.ROOT);
+        if (value instanceof Enum<?> constant) {
+            return constant.name().toLowerCase(Locale.ROOT);
         }
         return value instanceof Double number && Double.isFinite(number)
                 ? BigDecimal.valueOf(number).stripTrailingZeros().toPlainString()
                 : String.valueOf(value);
     }
 
-    /** The usual help, and below each description the accepted values and the default. */
+    /** The default help, and below each description the accepted values and the default. */
     private static final class ValueHelp extends Help {
         ValueHelp(CommandSpec command, ColorScheme colors) {
             super(command, colors);
@@ -130,9 +130,9 @@ final class OptionValues {
 
         @Override
         public IOptionRenderer createDefaultOptionRenderer() {
-            IOptionRenderer usual = super.createDefaultOptionRenderer();
+            IOptionRenderer defaultRenderer = super.createDefaultOptionRenderer();
             return (option, labels, colors) -> {
-                List<Text[]> rows = new ArrayList<>(Arrays.asList(usual.render(option, labels, colors)));
+                List<Text[]> rows = new ArrayList<>(Arrays.asList(defaultRenderer.render(option, labels, colors)));
                 String values = values(option);
                 if (!values.isEmpty()) {
                     Text[] row = new Text[DESCRIPTION_COLUMN + 1];
@@ -149,8 +149,10 @@ final class OptionValues {
             Object initial = option.required() || option.arity().max() == 0 ? null : option.initialValue();
             String values = isListed ? accepted(option) : "";
             boolean isNothing = initial == null || List.of("", "[]", "{}").contains(plain(initial));
-            String usual = isNothing ? "" : "default: " + plain(initial);
-            return Stream.of(values, usual).filter(part -> !part.isEmpty()).collect(Collectors.joining("; "));
+            String defaultValue = isNothing ? "" : "default: " + plain(initial);
+            return Stream.of(values, defaultValue)
+                    .filter(part -> !part.isEmpty())
+                    .collect(Collectors.joining("; "));
         }
     }
 }

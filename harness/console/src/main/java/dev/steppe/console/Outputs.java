@@ -35,8 +35,8 @@ public final class Outputs {
         /** The reader of standard output stopped before its end, as {@code head} does. */
         record Unread() implements Loss {}
 
-        /** Some results could not be written; {@code sentence} says which and what to do. */
-        record Unwritten(String sentence) implements Loss {}
+        /** Some results could not be written; {@code message} says which and what to do. */
+        record Unwritten(String message) implements Loss {}
     }
 
     /** A stream that keeps its first error. */
@@ -64,8 +64,8 @@ public final class Outputs {
         }
 
         @Override
-        public void write(int one) throws IOException {
-            attempt(() -> target.write(one));
+        public void write(int b) throws IOException {
+            attempt(() -> target.write(b));
         }
 
         @Override

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Signals that others send to this process. The JDK has no public API for them; where its internal one is missing, they
- * keep their usual effect.
+ * keep their default effect.
  */
 public final class ProcessSignals {
     private ProcessSignals() {}

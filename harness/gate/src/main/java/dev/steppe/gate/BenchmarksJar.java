@@ -48,9 +48,9 @@ public record BenchmarksJar(Path file, String mainClass, List<String> flags, Str
         List<String> flags = new ArrayList<>();
         FLAGS.forEach((name, flag) -> {
             String packages = attributes.getValue(name);
-            for (String one :
+            for (String packageName :
                     packages == null ? new String[0] : packages.strip().split(" +", -1)) {
-                flags.add(flag + one + "=ALL-UNNAMED");
+                flags.add(flag + packageName + "=ALL-UNNAMED");
             }
         });
         return flags;

@@ -95,14 +95,14 @@ public record GateConfig(
 
     /** The change for the worse that is allowed, as a fraction. */
     double threshold(MetricName name, String unit) {
-        double usual = !Reading.isTime(unit)
+        double defaultValue = !Reading.isTime(unit)
                 ? COUNTER_THRESHOLD
                 : name.part().equals(JmhResults.TAIL) ? TAIL_THRESHOLD : TIME_THRESHOLD;
         return thresholds.keySet().stream()
                 .filter(pattern -> NamePattern.matches(pattern, name.toString()))
                 .max(Comparator.comparing(String::length))
-                .map(pattern -> thresholds.getOrDefault(pattern, usual))
-                .orElse(usual);
+                .map(pattern -> thresholds.getOrDefault(pattern, defaultValue))
+                .orElse(defaultValue);
     }
 
     /** The names in this configuration that match none of {@code metrics}, perhaps because of a typing error. */

@@ -27,14 +27,14 @@ public final class GateConfigFile {
     public static GateConfig read(Path file) throws IOException, OperatingFault {
         HclDocument document = HclDocument.read(file);
         HclSection root = document.root();
-        GateConfig usual = GateConfig.DEFAULT;
+        GateConfig defaults = GateConfig.DEFAULT;
         GateConfig config = new GateConfig(
                 thresholds(root),
                 root.texts("higherIsBetter"),
                 root.texts("ignore"),
                 clock(root),
-                effort(root, usual.effort()),
-                (int) root.whole("othersMaxPct", 1, 100, usual.othersMaxPct()),
+                effort(root, defaults.effort()),
+                (int) root.whole("othersMaxPct", 1, 100, defaults.othersMaxPct()),
                 root.text("include", ""),
                 arguments(root));
         List<HclProblem> problems = document.problems();
@@ -56,17 +56,17 @@ public final class GateConfigFile {
         return GateConfig.Clock.ELAPSED;
     }
 
-    private static GateConfig.Effort effort(HclSection root, GateConfig.Effort usual) {
+    private static GateConfig.Effort effort(HclSection root, GateConfig.Effort defaults) {
         return new GateConfig.Effort(
-                (int) root.whole("pairs", 2, PAIRS_MAX, usual.pairs()),
-                (int) root.whole("warmupIterations", 0, ITERATIONS_MAX, usual.warmupIterations()),
-                (int) root.whole("iterations", 1, ITERATIONS_MAX, usual.iterations()),
-                time(root, "iterationTime", ITERATION_MAX_MS, usual.iterationMs()),
-                time(root, "time", TIME_MAX_MS, usual.timeMaxMs()));
+                (int) root.whole("pairs", 2, PAIRS_MAX, defaults.pairs()),
+                (int) root.whole("warmupIterations", 0, ITERATIONS_MAX, defaults.warmupIterations()),
+                (int) root.whole("iterations", 1, ITERATIONS_MAX, defaults.iterations()),
+                time(root, "iterationTime", ITERATION_MAX_MS, defaults.iterationMs()),
+                time(root, "time", TIME_MAX_MS, defaults.timeMaxMs()));
     }
 
-    private static long time(HclSection root, String name, long mostMs, long usualMs) {
-        long timeMs = root.timeMs(name, usualMs);
+    private static long time(HclSection root, String name, long mostMs, long defaultMs) {
+        long timeMs = root.timeMs(name, defaultMs);
         if (timeMs < 1 || timeMs > mostMs) {
             root.problem(name, "must be from 1ms to " + mostMs / 1_000 + "s");
         }

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 public final class GateDocument {
     private GateDocument() {}
 
-    /** The document, with members in the documented order. */
+    /** The document, with fields in the documented order. */
     public static String text(GateReport report) {
         return of(report).toPrettyString();
     }
@@ -22,19 +22,19 @@ public final class GateDocument {
         ArrayNode reasons = root.putArray("reasons");
         report.reasons().forEach(reasons::add);
         ArrayNode metrics = root.putArray("metrics");
-        for (GateReport.Metric one : report.metrics()) {
+        for (GateReport.Metric measured : report.metrics()) {
             ObjectNode metric = metrics.addObject();
-            metric.put("name", one.name().toString());
-            metric.put("unit", one.unit());
-            metric.put("better", one.isHigherBetter() ? "higher" : "lower");
-            metric.put("base", one.base());
-            metric.put("head", one.head());
-            metric.set("ratio", number(one.change().ratio()));
-            metric.set("ciLow", number(one.change().low()));
-            metric.set("ciHigh", number(one.change().high()));
-            metric.put("threshold", one.threshold());
-            metric.put("verdict", one.verdict().text());
-            metric.put("pairs", one.pairs());
+            metric.put("name", measured.name().toString());
+            metric.put("unit", measured.unit());
+            metric.put("better", measured.isHigherBetter() ? "higher" : "lower");
+            metric.put("base", measured.base());
+            metric.put("head", measured.head());
+            metric.set("ratio", number(measured.change().ratio()));
+            metric.set("ciLow", number(measured.change().low()));
+            metric.set("ciHigh", number(measured.change().high()));
+            metric.put("threshold", measured.threshold());
+            metric.put("verdict", measured.verdict().text());
+            metric.put("pairs", measured.pairs());
         }
         return root;
     }

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The result of a gate.
  *
- * @param reasons why the verdict is not {@link Verdict#PASS}, and what else its reader should know; sentences
+ * @param reasons why the verdict is not {@link Verdict#PASS}, and what else its reader should know
  * @param rounds 2 if there were suspects to measure again
  * @param isComplete whether every benchmark was measured to the end
  * @param metrics by name

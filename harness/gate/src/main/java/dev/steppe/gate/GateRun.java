@@ -54,7 +54,7 @@ public final class GateRun {
             measure(1, benchmark, 1);
         }
         SortedMap<MetricName, MetricSeries> suspects = new TreeMap<>(series);
-        suspects.values().removeIf(one -> !one.isSuspect());
+        suspects.values().removeIf(series -> !series.isSuspect());
         int rounds = suspects.isEmpty() || !obstacle.isEmpty() ? 1 : 2;
         if (rounds == 2) {
             SortedSet<String> again = new TreeSet<>();
@@ -75,7 +75,7 @@ public final class GateRun {
         return name.benchmark().equals(benchmark) || name.benchmark().startsWith(benchmark + "[");
     }
 
-    /** Adds pairs until the round is clear, or the usual number twice. */
+    /** Adds pairs until the round is clear, or the default number twice. */
     private void measure(int round, String benchmark, int suspectCount)
             throws OperatingFault, IOException, InterruptedException {
         int pairCount = 0;
@@ -113,9 +113,9 @@ public final class GateRun {
 
     private boolean isClear(int round, String benchmark, int suspectCount) {
         return series.entrySet().stream()
-                .filter(one -> isOf(benchmark, one.getKey()))
-                .filter(one -> round == 1 || one.getValue().isSuspect())
-                .allMatch(one -> one.getValue().isClear(round, suspectCount));
+                .filter(entry -> isOf(benchmark, entry.getKey()))
+                .filter(entry -> round == 1 || entry.getValue().isSuspect())
+                .allMatch(entry -> entry.getValue().isClear(round, suspectCount));
     }
 
     private void add(int round, Fork base, Fork head) throws IOException {
@@ -135,7 +135,7 @@ public final class GateRun {
     private GateReport report(int rounds, int suspectCount) {
         List<GateReport.Metric> metrics = series.values().stream()
                 .filter(MetricSeries::hasInterval)
-                .map(one -> one.metric(suspectCount, isLoaded, !obstacle.isEmpty()))
+                .map(series -> series.metric(suspectCount, isLoaded, !obstacle.isEmpty()))
                 .toList();
         List<String> reasons = new ArrayList<>();
         if (!obstacle.isEmpty()) {
@@ -144,7 +144,7 @@ public final class GateRun {
             reasons.add("there is no metric that both builds have: compare jars with the same benchmarks");
         }
         boolean isComplete = reasons.isEmpty();
-        metrics.forEach(one -> addReason(one, reasons));
+        metrics.forEach(metric -> addReason(metric, reasons));
         if (isComplete) {
             config.unused(seen)
                     .forEach(name -> reasons.add(
@@ -154,10 +154,10 @@ public final class GateRun {
     }
 
     private static Verdict verdict(List<GateReport.Metric> metrics, boolean isComplete) {
-        if (metrics.stream().anyMatch(one -> one.verdict() == Verdict.REGRESSION)) {
+        if (metrics.stream().anyMatch(metric -> metric.verdict() == Verdict.REGRESSION)) {
             return Verdict.REGRESSION;
         }
-        boolean isUnclear = !isComplete || metrics.stream().anyMatch(one -> one.verdict() == Verdict.UNCLEAR);
+        boolean isUnclear = !isComplete || metrics.stream().anyMatch(metric -> metric.verdict() == Verdict.UNCLEAR);
         return isUnclear ? Verdict.UNCLEAR : Verdict.PASS;
     }
 

@@ -20,16 +20,18 @@ final class GateScreen {
         out.println(GateText.verdict(report.verdict()));
         report.reasons().forEach(reason -> out.println("  " + reason));
         int width = width(report);
-        for (GateReport.Metric one : report.metrics()) {
+        for (GateReport.Metric metric : report.metrics()) {
             out.println(String.format(
                     Locale.ROOT,
                     "%-" + width + "s %12s %12s %-8s %s%s",
-                    one.name(),
-                    GateText.amount(one.base()),
-                    GateText.amount(one.head()),
-                    one.unit(),
-                    GateText.change(one),
-                    one.verdict() == Verdict.PASS ? "" : ", " + one.verdict().text()));
+                    metric.name(),
+                    GateText.amount(metric.base()),
+                    GateText.amount(metric.head()),
+                    metric.unit(),
+                    GateText.change(metric),
+                    metric.verdict() == Verdict.PASS
+                            ? ""
+                            : ", " + metric.verdict().text()));
         }
     }
 
@@ -40,8 +42,8 @@ final class GateScreen {
         }
         out.println("Between equal builds, this machine shows differences of up to");
         int width = width(report);
-        for (GateReport.Metric one : report.metrics()) {
-            out.println(String.format(Locale.ROOT, "%-" + width + "s %6.1f %%", one.name(), 100 * one.noise()));
+        for (GateReport.Metric metric : report.metrics()) {
+            out.println(String.format(Locale.ROOT, "%-" + width + "s %6.1f %%", metric.name(), 100 * metric.noise()));
         }
         out.println("A configuration file for this machine, with twice as much:");
         out.println(ThresholdProposal.of(report).toPrettyString());
@@ -49,7 +51,7 @@ final class GateScreen {
 
     private static int width(GateReport report) {
         return report.metrics().stream()
-                .mapToInt(one -> one.name().toString().length())
+                .mapToInt(metric -> metric.name().toString().length())
                 .max()
                 .orElse(1);
     }

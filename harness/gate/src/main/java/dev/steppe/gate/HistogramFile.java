@@ -47,8 +47,8 @@ final class HistogramFile {
 
     private static Histogram histogram(JsonNode forks, double unitNs) {
         Histogram histogram = new Histogram(DIGITS);
-        forks.forEach(fork -> fork.forEach(iteration -> iteration.forEach(one -> histogram.recordValueWithCount(
-                Math.round(one.path(0).asDouble() * unitNs), one.path(1).asLong()))));
+        forks.forEach(fork -> fork.forEach(iteration -> iteration.forEach(bucket -> histogram.recordValueWithCount(
+                Math.round(bucket.path(0).asDouble() * unitNs), bucket.path(1).asLong()))));
         return histogram;
     }
 }

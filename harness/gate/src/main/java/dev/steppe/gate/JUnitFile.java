@@ -22,8 +22,8 @@ final class JUnitFile {
             xml.writeAttribute("failures", count(report, Verdict.REGRESSION));
             xml.writeAttribute("errors", "0");
             xml.writeAttribute("skipped", count(report, Verdict.UNCLEAR));
-            for (GateReport.Metric one : report.metrics()) {
-                write(one, xml);
+            for (GateReport.Metric metric : report.metrics()) {
+                write(metric, xml);
             }
             xml.writeCharacters("\n");
             if (!report.reasons().isEmpty()) {
@@ -55,7 +55,7 @@ final class JUnitFile {
 
     private static String count(GateReport report, Verdict verdict) {
         return String.valueOf(report.metrics().stream()
-                .filter(one -> one.verdict() == verdict)
+                .filter(metric -> metric.verdict() == verdict)
                 .count());
     }
 
@@ -63,12 +63,12 @@ final class JUnitFile {
     private static String clean(String text) {
         StringBuilder clean = new StringBuilder(text.length());
         text.codePoints()
-                .map(one -> {
-                    boolean isAllowed = one == '\n'
-                            || one == '\t'
-                            || (one >= ' ' && one < Character.MIN_SURROGATE)
-                            || (one > Character.MAX_SURROGATE && one != 0xFFFE && one != 0xFFFF);
-                    return isAllowed ? one : '?';
+                .map(codePoint -> {
+                    boolean isAllowed = codePoint == '\n'
+                            || codePoint == '\t'
+                            || (codePoint >= ' ' && codePoint < Character.MIN_SURROGATE)
+                            || (codePoint > Character.MAX_SURROGATE && codePoint != 0xFFFE && codePoint != 0xFFFF);
+                    return isAllowed ? codePoint : '?';
                 })
                 .forEach(clean::appendCodePoint);
         return clean.toString();

@@ -34,7 +34,7 @@ final class JmhFile {
             JsonNode others = known.path("secondaryMetrics");
             result.path("secondaryMetrics")
                     .properties()
-                    .forEach(one -> merge(others.path(one.getKey()), one.getValue(), forkCount));
+                    .forEach(entry -> merge(others.path(entry.getKey()), entry.getValue(), forkCount));
         }
     }
 
@@ -85,8 +85,8 @@ final class JmhFile {
         for (JsonNode fork : metric.path(rawName)) {
             for (JsonNode iteration : fork) {
                 if (isHistogram) {
-                    iteration.forEach(one ->
-                            counts.merge(one.path(0).asDouble(), one.path(1).asLong(), Long::sum));
+                    iteration.forEach(bucket -> counts.merge(
+                            bucket.path(0).asDouble(), bucket.path(1).asLong(), Long::sum));
                 } else {
                     counts.merge(iteration.asDouble(), 1L, Long::sum);
                 }
@@ -96,7 +96,7 @@ final class JmhFile {
     }
 
     private static long total(SortedMap<Double, Long> counts) {
-        return counts.values().stream().mapToLong(one -> one).sum();
+        return counts.values().stream().mapToLong(count -> count).sum();
     }
 
     private static double error(SortedMap<Double, Long> counts) {
@@ -105,12 +105,12 @@ final class JmhFile {
             return Double.NaN;
         }
         double sum = 0;
-        for (var one : counts.entrySet()) {
-            sum += one.getKey() * one.getValue();
+        for (var entry : counts.entrySet()) {
+            sum += entry.getKey() * entry.getValue();
         }
         double squares = 0;
-        for (var one : counts.entrySet()) {
-            squares += (one.getKey() - sum / total) * (one.getKey() - sum / total) * one.getValue();
+        for (var entry : counts.entrySet()) {
+            squares += (entry.getKey() - sum / total) * (entry.getKey() - sum / total) * entry.getValue();
         }
         // Beyond this, the quantile hardly changes.
         int freedom = (int) Math.min(1_000, total - 1);
@@ -120,9 +120,9 @@ final class JmhFile {
     private static double percentile(SortedMap<Double, Long> counts, double percentile) {
         long rank = Math.max(1, (long) Math.ceil(total(counts) * percentile / 100));
         double last = Double.NaN;
-        for (var one : counts.entrySet()) {
-            last = one.getKey();
-            rank -= one.getValue();
+        for (var entry : counts.entrySet()) {
+            last = entry.getKey();
+            rank -= entry.getValue();
             if (rank <= 0) {
                 break;
             }

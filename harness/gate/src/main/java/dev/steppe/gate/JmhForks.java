@@ -103,7 +103,7 @@ public final class JmhForks implements ForkRunner {
         command.add("^\\Q" + benchmark + "\\E$");
         command.addAll(List.of("-f", "1", "-rf", "json", "-rff", results.toString()));
         command.addAll(List.of("-prof", "gc", "-prof", PROFILER));
-        usualArguments().forEach((name, value) -> {
+        defaultArguments().forEach((name, value) -> {
             if (!config.arguments().contains(name)) {
                 command.addAll(List.of(name, value));
             }
@@ -122,7 +122,7 @@ public final class JmhForks implements ForkRunner {
         return new Fork(new ObjectMapper().readTree(results.toFile()), othersPct);
     }
 
-    private Map<String, String> usualArguments() {
+    private Map<String, String> defaultArguments() {
         GateConfig.Effort effort = config.effort();
         Map<String, String> arguments = new LinkedHashMap<>();
         arguments.put("-wi", String.valueOf(effort.warmupIterations()));
@@ -180,7 +180,7 @@ public final class JmhForks implements ForkRunner {
         return lines.stream()
                 .filter(line -> !line.startsWith("at ") && (line.contains("Exception") || line.contains("Error")))
                 .findFirst()
-                .or(() -> lines.stream().filter(line -> !line.isEmpty()).reduce((one, next) -> next))
+                .or(() -> lines.stream().filter(line -> !line.isEmpty()).reduce((previous, next) -> next))
                 .orElse("it printed nothing");
     }
 }

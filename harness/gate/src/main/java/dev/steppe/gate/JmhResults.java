@@ -40,7 +40,7 @@ final class JmhResults {
                 put(readings, new MetricName(benchmark, mode), best(values(primary), unit(primary)), 0, unit(primary));
             }
             JsonNode secondary = result.path("secondaryMetrics");
-            secondary.properties().forEach(one -> addSecondary(benchmark, one.getKey(), secondary, readings));
+            secondary.properties().forEach(entry -> addSecondary(benchmark, entry.getKey(), secondary, readings));
         }
         return readings;
     }
@@ -58,7 +58,7 @@ final class JmhResults {
             double own = rate > 0 ? bytes / rate * OWN_ALLOCATION_RATE : 0;
             put(readings, new MetricName(benchmark, part), bytes, own, unit);
         } else if (!part.startsWith("gc.") && !isOwnPercentile(part)) {
-            double mean = values.stream().mapToDouble(one -> one).average().orElse(Double.NaN);
+            double mean = values.stream().mapToDouble(value -> value).average().orElse(Double.NaN);
             double value = Reading.isTime(unit) ? best(values, unit) : mean;
             put(readings, new MetricName(benchmark, part), value, 0, unit);
         }
@@ -91,8 +91,8 @@ final class JmhResults {
         List<String> parameters = new ArrayList<>();
         result.path("params")
                 .properties()
-                .forEach(one ->
-                        parameters.add(one.getKey() + "=" + one.getValue().asText()));
+                .forEach(entry ->
+                        parameters.add(entry.getKey() + "=" + entry.getValue().asText()));
         String name = result.path("benchmark").asText();
         return parameters.isEmpty() ? name : name + parameters.stream().collect(Collectors.joining(",", "[", "]"));
     }
@@ -104,9 +104,9 @@ final class JmhResults {
     private static List<Double> values(JsonNode metric) {
         List<Double> values = new ArrayList<>();
         metric.path("rawData")
-                .forEach(fork -> fork.forEach(one -> {
-                    if (one.isNumber()) {
-                        values.add(one.asDouble());
+                .forEach(fork -> fork.forEach(sample -> {
+                    if (sample.isNumber()) {
+                        values.add(sample.asDouble());
                     }
                 }));
         return values;
@@ -127,14 +127,14 @@ final class JmhResults {
     /** {@code counted}: pairs of a value and its count, by value. */
     private static double percentileOf(JsonNode counted, double part) {
         long count = 0;
-        for (JsonNode one : counted) {
-            count += one.path(1).asLong();
+        for (JsonNode sample : counted) {
+            count += sample.path(1).asLong();
         }
         long rank = (long) Math.ceil(count * part);
-        for (JsonNode one : counted) {
-            rank -= one.path(1).asLong();
+        for (JsonNode sample : counted) {
+            rank -= sample.path(1).asLong();
             if (rank <= 0) {
-                return one.path(0).asDouble();
+                return sample.path(0).asDouble();
             }
         }
         return Double.NaN;
@@ -142,7 +142,7 @@ final class JmhResults {
 
     /** Interpolates between the neighbours; not a number if there are no values. */
     static double quantile(List<Double> values, double part) {
-        double[] sorted = values.stream().mapToDouble(one -> one).toArray();
+        double[] sorted = values.stream().mapToDouble(value -> value).toArray();
         if (sorted.length == 0) {
             return Double.NaN;
         }

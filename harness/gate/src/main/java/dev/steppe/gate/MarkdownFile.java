@@ -19,17 +19,19 @@ final class MarkdownFile {
             text.append('\n');
         }
         text.append("| metric | unit | base | head | change | allowed | |\n|---|---|--:|--:|---|--:|---|\n");
-        for (GateReport.Metric one : report.metrics()) {
+        for (GateReport.Metric metric : report.metrics()) {
             text.append(String.format(
                     Locale.ROOT,
                     "| %s | %s | %s | %s | %s | %.1f %% | %s |\n",
-                    escaped(one.name().toString()),
-                    escaped(one.unit()),
-                    GateText.amount(one.base()),
-                    GateText.amount(one.head()),
-                    GateText.change(one),
-                    100 * one.threshold(),
-                    one.verdict() == Verdict.PASS ? "" : "**" + one.verdict().text() + "**"));
+                    escaped(metric.name().toString()),
+                    escaped(metric.unit()),
+                    GateText.amount(metric.base()),
+                    GateText.amount(metric.head()),
+                    GateText.change(metric),
+                    100 * metric.threshold(),
+                    metric.verdict() == Verdict.PASS
+                            ? ""
+                            : "**" + metric.verdict().text() + "**"));
         }
         return text.toString();
     }
@@ -38,16 +40,16 @@ final class MarkdownFile {
     static String escaped(String text) {
         StringBuilder escaped = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {
-            char one = text.charAt(i);
-            if (SPECIAL.indexOf(one) >= 0) {
-                escaped.append('\\').append(one);
+            char c = text.charAt(i);
+            if (SPECIAL.indexOf(c) >= 0) {
+                escaped.append('\\').append(c);
             } else {
                 escaped.append(
-                        switch (one) {
+                        switch (c) {
                             case '<' -> "&lt;";
                             case '>' -> "&gt;";
                             case '&' -> "&amp;";
-                            default -> Character.isISOControl(one) ? " " : String.valueOf(one);
+                            default -> Character.isISOControl(c) ? " " : String.valueOf(c);
                         });
             }
         }

@@ -14,7 +14,7 @@ public final class ThresholdProposal {
     public static ObjectNode of(GateReport report) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         ObjectNode thresholds = root.putObject("thresholds");
-        report.metrics().forEach(one -> thresholds.put(one.name().toString(), threshold(one)));
+        report.metrics().forEach(metric -> thresholds.put(metric.name().toString(), threshold(metric)));
         return root;
     }
 

@@ -22,14 +22,14 @@ final class TrackerFiles {
      */
     static String gitHubAction(GateReport report, boolean isHigherBetter) {
         ArrayNode entries = JsonNodeFactory.instance.arrayNode();
-        for (GateReport.Metric one : report.metrics()) {
-            if (one.isHigherBetter() == isHigherBetter) {
+        for (GateReport.Metric metric : report.metrics()) {
+            if (metric.isHigherBetter() == isHigherBetter) {
                 entries.addObject()
-                        .put("name", one.name().toString())
-                        .put("unit", one.unit())
-                        .put("value", one.head())
-                        .put("range", String.format(Locale.ROOT, "± %.1f %%", 100 * one.noise()))
-                        .put("extra", one.pairs() + " forks");
+                        .put("name", metric.name().toString())
+                        .put("unit", metric.unit())
+                        .put("value", metric.head())
+                        .put("range", String.format(Locale.ROOT, "± %.1f %%", 100 * metric.noise()))
+                        .put("extra", metric.pairs() + " forks");
             }
         }
         return entries.toPrettyString();
@@ -38,21 +38,21 @@ final class TrackerFiles {
     /** The Bencher Metric Format. */
     static String bencher(GateReport report) {
         ObjectNode benchmarks = JsonNodeFactory.instance.objectNode();
-        for (GateReport.Metric one : report.metrics()) {
-            boolean isPrimary = !one.name().part().contains(".")
-                    && (LATENCY.containsKey(one.unit()) || THROUGHPUT.containsKey(one.unit()));
-            boolean isTail = one.name().part().equals(JmhResults.TAIL);
-            double factor = LATENCY.getOrDefault(one.unit(), THROUGHPUT.getOrDefault(one.unit(), 1.0));
+        for (GateReport.Metric metric : report.metrics()) {
+            boolean isPrimary = !metric.name().part().contains(".")
+                    && (LATENCY.containsKey(metric.unit()) || THROUGHPUT.containsKey(metric.unit()));
+            boolean isTail = metric.name().part().equals(JmhResults.TAIL);
+            double factor = LATENCY.getOrDefault(metric.unit(), THROUGHPUT.getOrDefault(metric.unit(), 1.0));
             String measure = isPrimary && !isTail
-                    ? LATENCY.containsKey(one.unit()) ? "latency" : "throughput"
-                    : one.name().part();
-            double value = one.head() * factor;
+                    ? LATENCY.containsKey(metric.unit()) ? "latency" : "throughput"
+                    : metric.name().part();
+            double value = metric.head() * factor;
             benchmarks
-                    .withObjectProperty(one.name().benchmark())
+                    .withObjectProperty(metric.name().benchmark())
                     .putObject(measure)
                     .put("value", value)
-                    .put("lower_value", value / (1 + one.noise()))
-                    .put("upper_value", value * (1 + one.noise()));
+                    .put("lower_value", value / (1 + metric.noise()))
+                    .put("upper_value", value * (1 + metric.noise()));
         }
         return benchmarks.toPrettyString();
     }

@@ -100,7 +100,7 @@ final class GateRunTest {
         assertEquals(Verdict.REGRESSION, report.verdict());
         assertEquals(2, report.rounds());
         Map<String, Verdict> verdicts = new TreeMap<>();
-        report.metrics().forEach(one -> verdicts.put(one.name().toString(), one.verdict()));
+        report.metrics().forEach(metric -> verdicts.put(metric.name().toString(), metric.verdict()));
         assertEquals(Verdict.REGRESSION, verdicts.get("a:bytes"));
         assertEquals(Verdict.PASS, verdicts.get("a:forces"));
         assertEquals(Verdict.PASS, verdicts.get("a:rejected"), "0 in both");
@@ -144,14 +144,14 @@ final class GateRunTest {
         SimulatedForks forks = new SimulatedForks(1);
         forks.counters.putAll(Map.of("hits", 10.0, "bytes", 10.0));
         forks.factors.putAll(Map.of(SimulatedForks.TIME, 1.2, "hits", 2.0, "bytes", 2.0));
-        GateConfig usual = GateConfig.DEFAULT;
+        GateConfig defaults = GateConfig.DEFAULT;
         GateConfig config = new GateConfig(
                 new TreeMap<>(Map.of("*", 0.01, "a:*vgt", 0.5, "zebra", 0.1)),
                 List.of("*hits"),
                 List.of("*:bytes"),
-                usual.clock(),
-                usual.effort(),
-                usual.othersMaxPct(),
+                defaults.clock(),
+                defaults.effort(),
+                defaults.othersMaxPct(),
                 "",
                 List.of());
         GateReport report = run(config, forks, "a");

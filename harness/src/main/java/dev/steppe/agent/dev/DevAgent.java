@@ -4,7 +4,7 @@ import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.process.ServerAccess;
 import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
-import dev.steppe.agent.variable.TaskVariables;
+import dev.steppe.agent.variable.TaskVariableReader;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.link.GatewayClient;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * and closed by one thread.
  */
 public final class DevAgent implements AutoCloseable {
-    private static final long PATIENCE_MS = 60_000;
+    private static final long TIMEOUT_MS = 60_000;
     private static final long POLL_NS = 2_000_000;
     private static final long SYNC_MS = 20;
     private static final long BEAT_MS = 2_000;
@@ -58,7 +58,9 @@ public final class DevAgent implements AutoCloseable {
         ViewRelay views = new ViewRelay();
         DevAgent agent = new DevAgent(
                 Federation.start(
-                        config, world.with(new TaskVariables(keys(options))).withDeclaredNamespaces(), views::onView),
+                        config,
+                        world.with(new TaskVariableReader(keys(options))).withDeclaredNamespaces(),
+                        views::onView),
                 world);
         try {
             agent.open(options, views);
@@ -87,7 +89,7 @@ public final class DevAgent implements AutoCloseable {
                     localClients,
                     RegionAccess.Places.NONE,
                     keys(options)));
-            GatewayClient client = federation.client(region, "nodes-" + region, PATIENCE_MS);
+            GatewayClient client = federation.client(region, "nodes-" + region, TIMEOUT_MS);
             clients.add(client);
             if (options.nodeCount() > 0) {
                 clients.add(new SimulatedFleet(
@@ -130,10 +132,10 @@ public final class DevAgent implements AutoCloseable {
         int fleetCount = options.nodeCount() > 0 ? regions.size() : 0;
         while (registeredCount.get() < fleetCount
                 || !regions.stream().allMatch(DevAgent::isLed)
-                || !localClients.stream().allMatch(one -> one.session().isRegistered())) {
+                || !localClients.stream().allMatch(client -> client.session().isRegistered())) {
             long passedMs = TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - startNs);
-            if (!started.isRunning() || passedMs > PATIENCE_MS) {
-                throw new OperatingFault("the nodes did not register within " + PATIENCE_MS / 1_000
+            if (!started.isRunning() || passedMs > TIMEOUT_MS) {
+                throw new OperatingFault("the nodes did not register within " + TIMEOUT_MS / 1_000
                         + " s: run the agent with fewer --nodes, or on a quieter machine");
             }
             LockSupport.parkNanos(POLL_NS);

@@ -38,7 +38,7 @@ public final class AgentClient {
     public static final long POLL_MAX_MS = 60_000;
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(60);
     /** How an agent answers if it does not know the region. */
     private static final String NO_REGION = "No path to region";
 
@@ -93,12 +93,12 @@ public final class AgentClient {
         return new OperatingFault("\"" + address + "\" is no address of an agent: write it like http://127.0.0.1:4646");
     }
 
-    /** The same agent, asked about another region. */
+    /** The same agent, for requests about another region. */
     public AgentClient inRegion(String other) {
         return new AgentClient(http, address, other, namespace);
     }
 
-    /** The same agent, asked about this namespace unless one was chosen. */
+    /** The same agent, for requests about this namespace unless one was chosen. */
     public AgentClient withDefaultNamespace(String other) {
         return namespace.isEmpty() ? new AgentClient(http, address, region, other) : this;
     }
@@ -113,12 +113,12 @@ public final class AgentClient {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** An answer, and the index after which {@link #poll} waits for the next one. */
+    /** A response, and the index after which {@link #poll} waits for the next one. */
     public record Reply(JsonNode json, long index) {}
 
     /** Reads an object. */
     public JsonNode read(String path) throws OperatingFault, InterruptedException {
-        return exchange("GET", path, null, ANSWER_MAX).json();
+        return exchange("GET", path, null, RESPONSE_MAX).json();
     }
 
     /** Reads an object; null if it does not exist. */
@@ -136,20 +136,20 @@ public final class AgentClient {
     /** Reads an object when it has changed after {@code index}, or as it is after {@code waitMs}. */
     public Reply poll(String path, long index, long waitMs) throws OperatingFault, InterruptedException {
         String held = index == 0 ? path : with(path, "index=" + index + "&wait=" + waitMs + "ms");
-        return exchange("GET", held, null, ANSWER_MAX.plusMillis(waitMs));
+        return exchange("GET", held, null, RESPONSE_MAX.plusMillis(waitMs));
     }
 
     /** Changes something. */
     public JsonNode put(String path, JsonNode body) throws OperatingFault, InterruptedException {
-        return exchange("PUT", path, body.toString(), ANSWER_MAX).json();
+        return exchange("PUT", path, body.toString(), RESPONSE_MAX).json();
     }
 
     /** Removes or stops something. */
     public JsonNode delete(String path) throws OperatingFault, InterruptedException {
-        return exchange("DELETE", path, null, ANSWER_MAX).json();
+        return exchange("DELETE", path, null, RESPONSE_MAX).json();
     }
 
-    /** Reads an answer that may have no end. The caller closes it. */
+    /** Reads a response that may have no end. The caller closes it. */
     public InputStream open(String path) throws OperatingFault, InterruptedException {
         return download(path).body();
     }
@@ -193,8 +193,8 @@ public final class AgentClient {
         } catch (ExecutionException failure) {
             if (failure.getCause() instanceof WebSocketHandshakeException refused && refused.getResponse() != null) {
                 HttpResponse<?> response = refused.getResponse();
-                String sentence = response.body() instanceof String text ? text : "";
-                throw refusal(response.statusCode(), sentence, "GET " + path);
+                String message = response.body() instanceof String text ? text : "";
+                throw refusal(response.statusCode(), message, "GET " + path);
             }
             throw unreachable(failure);
         }
@@ -214,10 +214,10 @@ public final class AgentClient {
                 .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
     }
 
-    private Reply exchange(String method, String path, @Nullable String body, Duration patience)
+    private Reply exchange(String method, String path, @Nullable String body, Duration maxWait)
             throws OperatingFault, InterruptedException {
         HttpResponse<InputStream> response =
-                send(request(method, path, body).timeout(patience).build());
+                send(request(method, path, body).timeout(maxWait).build());
         if (response.statusCode() != HTTP_OK && response.statusCode() != HTTP_NO_CONTENT) {
             throw refusal(response, method + " " + path);
         }
@@ -255,31 +255,31 @@ public final class AgentClient {
 
     private RefusedByAgent refusal(HttpResponse<InputStream> response, String request) {
         try (InputStream content = response.body()) {
-            // The answer to a conflict is no sentence but the current value, which may be secret.
+            // The response to a conflict is no message but the current value, which may be secret.
             int shownBytes = response.statusCode() == HTTP_CONFLICT ? 0 : ERROR_MAX_BYTES;
-            String sentence = new String(content.readNBytes(shownBytes), StandardCharsets.UTF_8);
-            return refusal(response.statusCode(), sentence, request);
+            String message = new String(content.readNBytes(shownBytes), StandardCharsets.UTF_8);
+            return refusal(response.statusCode(), message, request);
         } catch (IOException cut) {
             return refusal(response.statusCode(), "", request);
         }
     }
 
-    private RefusedByAgent refusal(int status, String sentence, String request) {
+    private RefusedByAgent refusal(int status, String message, String request) {
         return new RefusedByAgent(
                 status,
-                sentence.equals(NO_REGION)
+                message.equals(NO_REGION)
                         ? "the agent at " + address + " does not know region \"" + region
                                 + "\": check --region, or ask an agent of that region"
-                        : withoutBullets(sentence),
+                        : withoutBullets(message),
                 request);
     }
 
     /** An agent lists several reasons below a line that counts them. */
-    private static String withoutBullets(String sentence) {
-        List<String> reasons = sentence.lines()
+    private static String withoutBullets(String message) {
+        List<String> reasons = message.lines()
                 .filter(line -> line.startsWith(BULLET))
                 .map(line -> line.substring(BULLET.length()))
                 .toList();
-        return reasons.isEmpty() ? sentence : String.join(System.lineSeparator(), reasons);
+        return reasons.isEmpty() ? message : String.join(System.lineSeparator(), reasons);
     }
 }

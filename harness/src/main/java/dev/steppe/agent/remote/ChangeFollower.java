@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * Follows a change of a job until its evaluation and its deployment have ended, in all regions of the job. Waits in
- * held reads: the agent answers when something has changed.
+ * blocking queries: the agent answers when something has changed.
  */
 public final class ChangeFollower {
     /** How long one region is listened to while others may change. */

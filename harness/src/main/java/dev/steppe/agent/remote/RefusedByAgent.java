@@ -11,8 +11,8 @@ public final class RefusedByAgent extends OperatingFault {
 
     private final int status;
 
-    RefusedByAgent(int status, String sentence, String request) {
-        super(sentence.isBlank() ? "the agent answered status " + status + " to " + request : printable(sentence));
+    RefusedByAgent(int status, String message, String request) {
+        super(message.isBlank() ? "the agent answered status " + status + " to " + request : printable(message));
         this.status = status;
     }
 
@@ -20,11 +20,12 @@ public final class RefusedByAgent extends OperatingFault {
         StringBuilder shown = new StringBuilder();
         text.strip()
                 .codePoints()
-                .forEach(one -> shown.appendCodePoint(Character.isISOControl(one) && one != '\n' ? '?' : one));
+                .forEach(codePoint -> shown.appendCodePoint(
+                        Character.isISOControl(codePoint) && codePoint != '\n' ? '?' : codePoint));
         return shown.toString();
     }
 
-    /** Whether what was asked for does not exist. */
+    /** Whether what was requested does not exist. */
     public boolean isMissing() {
         return status == HTTP_NOT_FOUND;
     }

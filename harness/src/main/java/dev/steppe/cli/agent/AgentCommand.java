@@ -163,34 +163,33 @@ public final class AgentCommand implements Callable<Integer> {
     private static boolean isName(String region) {
         return !region.isEmpty()
                 && region.length() <= NAME_MAX_CHARS
-                && region.chars()
-                        .allMatch(one -> one < 128 && (Character.isLetterOrDigit(one) || "-_".indexOf(one) >= 0));
+                && region.chars().allMatch(c -> c < 128 && (Character.isLetterOrDigit(c) || "-_".indexOf(c) >= 0));
     }
 
     private void check() {
-        String breach = "";
+        String violation = "";
         boolean hasFlags = !flags.settings().isEmpty();
         if (isDev && hasFlags) {
-            breach = "--dev takes no flag that stands for a setting: write -server -client -data-dir DIR instead";
+            violation = "--dev takes no flag that stands for a setting: write -server -client -data-dir DIR instead";
         } else if (isDev == (settings.isGiven() || hasFlags)) {
-            breach = isDev
+            violation = isDev
                     ? "--dev and --config exclude each other: leave one of them"
                     : "an agent needs --dev, or --config with a file or a directory";
         } else if (!isDev && !developmentOption().isEmpty()) {
-            breach = developmentOption() + " is for --dev: set it in the configuration, or with --set";
+            violation = developmentOption() + " is for --dev: set it in the configuration, or with --set";
         } else if (isDev && settings.hasSettings()) {
-            breach = "--set is for --config";
+            violation = "--set is for --config";
         } else if (!regions.stream().allMatch(AgentCommand::isName)) {
-            breach = "--regions " + String.join(",", regions)
+            violation = "--regions " + String.join(",", regions)
                     + ": the name of a region has 1 to 64 letters, digits, - and _";
         } else if (new HashSet<>(regions).size() < regions.size()) {
-            breach = "--regions names a region twice: " + String.join(",", regions);
+            violation = "--regions names a region twice: " + String.join(",", regions);
         } else if (httpPort + regions.size() - 1 > PORT_MAX) {
-            breach = "--http " + httpPort + " leaves no port for region " + regions.get(regions.size() - 1)
+            violation = "--http " + httpPort + " leaves no port for region " + regions.get(regions.size() - 1)
                     + ": choose a smaller one";
         }
-        if (!breach.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), breach);
+        if (!violation.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), violation);
         }
     }
 }

@@ -37,13 +37,13 @@ final class BackupCommand implements Callable<Integer> {
     public Integer call() throws OperatingFault {
         BackupVerdict verdict = LogBackup.take(source, target);
         if (verdict instanceof BackupVerdict.BackedUp backup) {
-            output.print(() -> document(backup), out -> out.println(sentences(backup)));
+            output.print(() -> document(backup), out -> out.println(messages(backup)));
             return 0;
         }
         throw new OperatingFault(((BackupVerdict.Refused) verdict).sentence());
     }
 
-    private String sentences(BackupVerdict.BackedUp backup) {
+    private String messages(BackupVerdict.BackedUp backup) {
         return target + " holds all entries up to " + backup.lastIndex() + " (term " + backup.lastTerm()
                 + ") of member " + backup.memberId() + " of cluster 0x" + Long.toHexString(backup.clusterId())
                 + ", read back and compared.";

@@ -99,7 +99,7 @@ public final class LogCommand extends ParentCommand {
     }
 
     private static void print(PrintWriter out, LogInspection inspection, boolean showsSegments) {
-        out.println(sentence(inspection));
+        out.println(message(inspection));
         inspection.damagedCopies().forEach(copy -> out.println(copy.message()));
         LogInspection.HardState hardState = inspection.hardState();
         if (hardState != null) {
@@ -117,7 +117,7 @@ public final class LogCommand extends ParentCommand {
         }
     }
 
-    private static String sentence(LogInspection inspection) {
+    private static String message(LogInspection inspection) {
         String held = inspection.lastIndex() < inspection.firstIndex() || inspection.firstIndex() == 0
                 ? "no entries"
                 : "entries " + inspection.firstIndex() + " to " + inspection.lastIndex();

@@ -11,7 +11,7 @@ import java.util.Locale;
 final class LogDocument {
     private LogDocument() {}
 
-    /** The document, with members in the documented order; absent values are null. */
+    /** The document, with fields in the documented order; absent values are null. */
     static String text(LogInspection inspection) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         root.put("schema", "steppe/log/v1");

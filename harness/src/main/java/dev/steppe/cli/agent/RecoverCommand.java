@@ -93,7 +93,7 @@ final class RecoverCommand implements Callable<Integer> {
             verdict = ForceNewCluster.rescue(old, fresh, wanted, SeededEntropy.fromSystem());
         }
         if (verdict instanceof ForceNewClusterVerdict.Rescued rescued) {
-            output.print(() -> document(wanted, rescued), out -> out.println(sentences(wanted, rescued)));
+            output.print(() -> document(wanted, rescued), out -> out.println(messages(wanted, rescued)));
             return 0;
         }
         throw new OperatingFault(((ForceNewClusterVerdict.Refused) verdict).sentence());
@@ -151,7 +151,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private String sentences(NewGroup wanted, ForceNewClusterVerdict.Rescued rescued) {
+    private String messages(NewGroup wanted, ForceNewClusterVerdict.Rescued rescued) {
         String tail = rescued.isTailLeft() ? "Bytes behind it that nothing explains were left behind.\n" : "";
         return "Cluster 0x" + Long.toHexString(wanted.clusterId()) + " begins in " + target + " with member "
                 + rescued.memberId() + " alone and all entries up to " + rescued.lastIndex() + " (term "

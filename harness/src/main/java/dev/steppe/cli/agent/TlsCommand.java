@@ -75,7 +75,7 @@ public final class TlsCommand extends ParentCommand {
                         spec.commandLine(), "--region " + region + ": use 1 to 64 small letters, digits and -");
             }
             for (String host : hosts) {
-                if (host.isEmpty() || !host.chars().allMatch(one -> one > ' ' && one < 127)) {
+                if (host.isEmpty() || !host.chars().allMatch(c -> c > ' ' && c < 127)) {
                     throw new ParameterException(spec.commandLine(), "--host: " + host + " is no name of a host");
                 }
             }

@@ -28,7 +28,7 @@ final class AllocExecCommand extends InteractiveCommand {
     AllocExecCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         ApiAllocation row = task.allocation(agent, allocation);
         String id = row.summary().id();
         return run(agent, id, task.of(row), RemoteCommandSession.execRoute(id, words));

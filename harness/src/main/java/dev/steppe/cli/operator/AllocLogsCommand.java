@@ -52,7 +52,7 @@ final class AllocLogsCommand extends RemoteCommand {
     AllocLogsCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         if (isFollowed && output().isJson()) {
             throw misused("-f has no end, and --json prints one document: choose one of them");
         }

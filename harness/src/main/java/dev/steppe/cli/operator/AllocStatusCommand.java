@@ -25,7 +25,7 @@ final class AllocStatusCommand extends RemoteCommand {
     AllocStatusCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode json = new RowLookup(agent).row(RowLookup.Kind.ALLOCATION, allocation);
         print(root -> root.set("allocation", json), text -> {
             ApiAllocation whole = ApiJson.read(json, ApiAllocation.class);

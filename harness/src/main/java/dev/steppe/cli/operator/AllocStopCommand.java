@@ -19,7 +19,7 @@ final class AllocStopCommand extends ChangeCommand {
     AllocStopCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode row = new RowLookup(agent).row(RowLookup.Kind.ALLOCATION, allocation);
         String id = ApiJson.read(row, ApiAllocation.Summary.class).id();
         JsonNode written = agent.put("/v1/allocation/" + id + "/stop", JsonNodeFactory.instance.objectNode());

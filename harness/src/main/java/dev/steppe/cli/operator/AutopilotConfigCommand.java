@@ -38,7 +38,7 @@ abstract class AutopilotConfigCommand extends RemoteCommand {
         Show() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             print(read(agent));
             return 0;
         }
@@ -77,7 +77,7 @@ abstract class AutopilotConfigCommand extends RemoteCommand {
         Change() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             ObjectNode config = read(agent);
             if (removesDead != null) {
                 config.put("CleanupDeadServers", removesDead);

@@ -49,19 +49,21 @@ abstract class ChangeCommand extends RemoteCommand {
                     head(root, jobId, job, evaluationId, outcome);
                     root.set("evaluation", ending.evaluation().isMissingNode() ? null : ending.evaluation());
                     ending.deployments()
-                            .forEach(one -> root.withArrayProperty("deployments")
+                            .forEach(deployment -> root.withArrayProperty("deployments")
                                     .addObject()
                                     .put(
                                             "region",
-                                            one.region().isEmpty() ? job.state().region() : one.region())
-                                    .set("deployment", one.json().isMissingNode() ? null : one.json()));
+                                            deployment.region().isEmpty()
+                                                    ? job.state().region()
+                                                    : deployment.region())
+                                    .set("deployment", deployment.json().isMissingNode() ? null : deployment.json()));
                 },
                 text -> {
                     text.line("job " + jobId + ", version " + job.state().version() + ": " + outcome);
                     new DeploymentTable(ending.deployments()).print(text);
                     ending.deployments().stream()
-                            .filter(one -> !one.status().equals("successful"))
-                            .forEach(one -> text.line(reason(one)));
+                            .filter(deployment -> !deployment.status().equals("successful"))
+                            .forEach(deployment -> text.line(reason(deployment)));
                     PlacementFailures.print(
                             ApiJson.read(ending.evaluation(), ApiEvaluation.class)
                                     .failures(),
@@ -70,10 +72,10 @@ abstract class ChangeCommand extends RemoteCommand {
         return exitCode(ending.outcome());
     }
 
-    private static String reason(RegionDeployment one) {
-        String description = one.deployment().statusDescription();
-        return (one.region().isEmpty() ? "" : one.region() + ": ")
-                + (description.isEmpty() ? "deployment " + one.status() : description);
+    private static String reason(RegionDeployment deployment) {
+        String description = deployment.deployment().statusDescription();
+        return (deployment.region().isEmpty() ? "" : deployment.region() + ": ")
+                + (description.isEmpty() ? "deployment " + deployment.status() : description);
     }
 
     private int accepted(String jobId, ApiJob.Outline job, String evaluationId) {

@@ -22,7 +22,7 @@ final class DeploymentPromoteCommand extends ChangeCommand {
     DeploymentPromoteCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         ApiDeployment row = new RowLookup(agent).openDeployment(deployment);
         String id = row.id();
         JsonNode written = agent.put("/v1/deployment/promote/" + id, groups.body(id));

@@ -21,7 +21,7 @@ final class DeploymentStatusCommand extends RemoteCommand {
     DeploymentStatusCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         if (deployment.isEmpty()) {
             list(agent.read("/v1/deployments"));
             return 0;

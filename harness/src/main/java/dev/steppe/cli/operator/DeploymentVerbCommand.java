@@ -32,7 +32,7 @@ abstract class DeploymentVerbCommand extends RemoteCommand {
     }
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         String id = new RowLookup(agent).openDeployment(deployment).id();
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("DeploymentID", id);
         JsonNode written = agent.put("/v1/deployment/" + path + "/" + id, body.put("Pause", done.equals("paused")));

@@ -28,7 +28,7 @@ final class EvalListCommand extends RemoteCommand {
     EvalListCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode evaluations = agent.read(
                 "/v1/evaluations?job=" + AgentClient.encoded(job) + "&status=" + AgentClient.encoded(status));
         List<List<String>> rows = new ArrayList<>();

@@ -18,7 +18,7 @@ final class EvalStatusCommand extends RemoteCommand {
     EvalStatusCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode json = new RowLookup(agent).row(RowLookup.Kind.EVALUATION, evaluation);
         ApiEvaluation whole = ApiJson.read(json, ApiEvaluation.class);
         ApiEvaluation.Stub row = whole.stub();
@@ -36,7 +36,7 @@ final class EvalStatusCommand extends RemoteCommand {
                     }
                     if (!allocations.isEmpty()) {
                         text.line("");
-                        text.table(AllocationRows.HEADINGS, AllocationRows.of(allocations, this::id));
+                        text.table(AllocationListing.HEADINGS, AllocationListing.of(allocations, this::id));
                     }
                     PlacementFailures.print(whole.failures(), text);
                 });

@@ -48,7 +48,7 @@ final class JobActionCommand extends InteractiveCommand {
     JobActionCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         String path =
                 "/v1/job/" + AgentClient.encoded(new RowLookup(agent).job(job).id());
         List<ApiAllocation.Summary> running = new ArrayList<>();

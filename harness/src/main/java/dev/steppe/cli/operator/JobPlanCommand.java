@@ -30,7 +30,7 @@ final class JobPlanCommand extends RemoteCommand {
     JobPlanCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         JobFileArgument.Submission submission = file.read();
         String id = submission.job().key().id();
         List<String> regions = submission.regions().isEmpty() ? List.of(agent.region()) : submission.regions();

@@ -22,7 +22,7 @@ final class JobPromoteCommand extends ChangeCommand {
     JobPromoteCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         new RowLookup(agent).job(job);
         JsonNode deployment = agent.read("/v1/job/" + AgentClient.encoded(job) + "/deployment");
         if (!deployment.isObject()) {

@@ -24,7 +24,7 @@ final class JobRevertCommand extends ChangeCommand {
     JobRevertCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         String path =
                 "/v1/job/" + AgentClient.encoded(new RowLookup(agent).job(job).id());
         long number = number(ApiJson.read(agent.read(path + "/versions"), ApiJob.Versions.class)

@@ -30,7 +30,7 @@ final class JobRunCommand extends ChangeCommand {
     JobRunCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         JobFileArgument.Submission submission = file.read();
         AgentClient own = agent.withDefaultNamespace(submission.job().key().namespace());
         if (!checkIndex.isEmpty()) {

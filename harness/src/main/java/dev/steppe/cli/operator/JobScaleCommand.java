@@ -32,7 +32,7 @@ final class JobScaleCommand extends ChangeCommand {
     JobScaleCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         int count = count(change.get(change.size() - 1));
         List<String> groups = new RowLookup(agent)
                 .job(job).taskGroups().stream().map(ApiJob.Named::name).toList();

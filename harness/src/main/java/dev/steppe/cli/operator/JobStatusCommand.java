@@ -24,7 +24,7 @@ final class JobStatusCommand extends RemoteCommand {
     JobStatusCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         if (job.isEmpty()) {
             list(agent.read("/v1/jobs"));
         } else {
@@ -92,7 +92,7 @@ final class JobStatusCommand extends RemoteCommand {
                     }
                     if (!allocations.isEmpty()) {
                         text.line("");
-                        text.table(AllocationRows.HEADINGS, AllocationRows.of(allocations, this::id));
+                        text.table(AllocationListing.HEADINGS, AllocationListing.of(allocations, this::id));
                     }
                 });
     }

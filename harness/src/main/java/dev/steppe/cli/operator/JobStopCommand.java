@@ -35,7 +35,7 @@ final class JobStopCommand extends ChangeCommand {
     JobStopCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         ApiJob.Outline row = new RowLookup(agent).job(job);
         if (!isGlobal && !row.regionNames().isEmpty()) {
             output().inform("job " + job + " has several regions, and stops in "

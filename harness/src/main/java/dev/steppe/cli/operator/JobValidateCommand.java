@@ -19,11 +19,11 @@ final class JobValidateCommand extends RemoteCommand {
     JobValidateCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         JobFileArgument.Submission submission = file.read();
-        JsonNode answer = agent.put("/v1/validate/job", submission.body());
-        warn(answer);
-        String problems = ApiJson.read(answer, ApiJob.Validation.class).error();
+        JsonNode response = agent.put("/v1/validate/job", submission.body());
+        warn(response);
+        String problems = ApiJson.read(response, ApiJob.Validation.class).error();
         if (!problems.isEmpty()) {
             throw new OperatingFault(problems);
         }

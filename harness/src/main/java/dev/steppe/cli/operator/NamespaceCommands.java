@@ -40,7 +40,7 @@ final class NamespaceCommands {
         All() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode namespaces = agent.read("/v1/namespaces");
             List<List<String>> rows = ApiJson.readList(namespaces, ApiNamespace.class).stream()
                     .map(namespace -> List.of(namespace.name(), namespace.description()))
@@ -61,7 +61,7 @@ final class NamespaceCommands {
         Status() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode row = existing(agent, name);
             ApiNamespace namespace = ApiJson.read(row, ApiNamespace.class);
             var allowed = Objects.requireNonNullElse(namespace.capabilities(), ApiNamespace.Capabilities.ALL);
@@ -95,7 +95,7 @@ final class NamespaceCommands {
         Inspect() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode row = existing(agent, name);
             print(
                     root -> root.set("namespace", row),
@@ -133,7 +133,7 @@ final class NamespaceCommands {
         Apply() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
             boolean isFile = input.equals("-") || Files.isRegularFile(Path.of(input));
             ObjectNode wanted = isFile ? DescriptionFile.namespace(input) : changed(agent.find(pathOf(input)));
             if (description != null) {
@@ -168,7 +168,7 @@ final class NamespaceCommands {
         Delete() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             existing(agent, name);
             agent.delete(pathOf(name));
             print(root -> root.put("name", name), text -> text.line("namespace " + name + " deleted"));

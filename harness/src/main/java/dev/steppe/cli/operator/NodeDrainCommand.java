@@ -99,7 +99,7 @@ final class NodeDrainCommand extends RemoteCommand {
     }
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         String nodeId = NodeStatusCommand.idOf(agent, node);
         if (!action.isMonitored) {
             agent.put("/v1/node/" + nodeId + "/drain", request(nodeId));

@@ -36,7 +36,7 @@ final class NodeEligibilityCommand extends RemoteCommand {
     }
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         String nodeId = NodeStatusCommand.idOf(agent, node);
         String eligibility = wanted.isEnabled ? "eligible" : "ineligible";
         agent.put(

@@ -27,7 +27,7 @@ abstract class NodeMetaCommands extends RemoteCommand {
     abstract JsonNode send(AgentClient agent, String path) throws OperatingFault, InterruptedException;
 
     @Override
-    final int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    final int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         String query = node.isEmpty() ? "" : "?node_id=" + NodeStatusCommand.idOf(agent, node);
         JsonNode meta = send(agent, "/v1/client/metadata" + query);
         List<List<String>> rows = new ArrayList<>();

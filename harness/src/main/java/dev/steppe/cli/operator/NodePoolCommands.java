@@ -50,7 +50,7 @@ final class NodePoolCommands {
         All() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode pools = agent.read("/v1/node/pools");
             List<List<String>> rows = ApiJson.readList(pools, ApiNodePool.class).stream()
                     .map(pool -> List.of(pool.name(), pool.description()))
@@ -66,7 +66,7 @@ final class NodePoolCommands {
         Info() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode row = existing(agent);
             ApiNodePool pool = ApiJson.read(row, ApiNodePool.class);
             var scheduler = Objects.requireNonNullElse(pool.schedulerConfiguration(), ApiNodePool.Scheduler.INHERITED);
@@ -94,7 +94,7 @@ final class NodePoolCommands {
         Nodes() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             existing(agent);
             JsonNode nodes = agent.read(path() + "/nodes");
             print(
@@ -110,7 +110,7 @@ final class NodePoolCommands {
         Jobs() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             existing(agent);
             JsonNode jobs = agent.read(path() + "/jobs");
             List<List<String>> rows = new ArrayList<>();
@@ -138,7 +138,7 @@ final class NodePoolCommands {
         Apply() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
             ObjectNode wanted = DescriptionFile.nodePool(file);
             agent.put("/v1/node/pools", wanted);
             String name = wanted.path("Name").asText();
@@ -153,7 +153,7 @@ final class NodePoolCommands {
         Delete() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             existing(agent);
             agent.delete(path());
             print(root -> root.put("name", name()), text -> text.line("node pool " + name() + " deleted"));

@@ -23,7 +23,7 @@ final class NodeStatusCommand extends RemoteCommand {
     NodeStatusCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         if (node.isEmpty()) {
             list(agent.read("/v1/nodes"));
         } else {
@@ -79,7 +79,7 @@ final class NodeStatusCommand extends RemoteCommand {
                             + capacity.disk().diskMb() + " MiB disk");
                     if (!allocations.isEmpty()) {
                         text.line("");
-                        text.table(AllocationRows.HEADINGS, AllocationRows.of(allocations, this::id));
+                        text.table(AllocationListing.HEADINGS, AllocationListing.of(allocations, this::id));
                     }
                 });
     }

@@ -6,16 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Why allocations found no node, in a sentence for each group. */
+/** Why allocations found no node, in a message for each group. */
 final class PlacementFailures {
     private PlacementFailures() {}
 
     /** Prints the failures that an evaluation or a plan has by group; nothing if there are none. */
     static void print(Map<String, PlacementFailure> failures, ReportText text) {
-        failures.forEach((group, failure) -> text.line(sentence(group, failure)));
+        failures.forEach((group, failure) -> text.line(message(group, failure)));
     }
 
-    private static String sentence(String group, PlacementFailure failure) {
+    private static String message(String group, PlacementFailure failure) {
         int unplacedCount = failure.coalescedFailures() + 1;
         List<String> reasons = new ArrayList<>();
         add(reasons, failure.constraintFiltered(), "");

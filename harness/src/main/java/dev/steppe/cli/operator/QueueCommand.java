@@ -29,7 +29,7 @@ final class QueueCommand extends RemoteCommand {
     QueueCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode json = agent.read("/v1/queue?limit=" + limit + "&node_pool=" + AgentClient.encoded(pool));
         ApiQueue queue = ApiJson.read(json, ApiQueue.class);
         print(root -> root.set("queue", json), text -> {

@@ -70,7 +70,7 @@ final class QuotaCommands {
         All() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode quotas = agent.read("/v1/quotas");
             List<List<String>> rows = ApiJson.readList(quotas, ApiQuota.class).stream()
                     .map(quota -> List.of(quota.name(), quota.description()))
@@ -89,7 +89,7 @@ final class QuotaCommands {
         Status() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode quota = existing(agent, "/v1/quota/", name);
             JsonNode usage = existing(agent, "/v1/quota/usage/", name);
             List<String> namespaces = ApiJson.readList(agent.read("/v1/namespaces"), ApiNamespace.class).stream()
@@ -154,7 +154,7 @@ final class QuotaCommands {
         Inspect() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode row = existing(agent, "/v1/quota/", name);
             print(
                     root -> root.set("quota", row),
@@ -174,7 +174,7 @@ final class QuotaCommands {
         Apply() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
             ObjectNode wanted = DescriptionFile.quota(file);
             agent.put("/v1/quota", wanted);
             String name = wanted.path("Name").asText();
@@ -192,7 +192,7 @@ final class QuotaCommands {
         Delete() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             agent.delete("/v1/quota/" + AgentClient.encoded(name));
             print(root -> root.put("name", name), text -> text.line("quota " + name + " deleted"));
             return 0;

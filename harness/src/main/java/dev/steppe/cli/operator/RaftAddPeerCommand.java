@@ -28,7 +28,7 @@ final class RaftAddPeerCommand extends RemoteCommand {
     RaftAddPeerCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         agent.put(
                 "/v1/operator/raft/peer?member=" + member + "&address=" + AgentClient.encoded(peerAddress),
                 JsonNodeFactory.instance.objectNode());

@@ -14,7 +14,7 @@ final class RaftListPeersCommand extends RemoteCommand {
     RaftListPeersCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode servers = agent.read("/v1/operator/raft/configuration").path("Servers");
         List<List<String>> rows = ApiJson.readList(servers, RaftConfiguration.Server.class).stream()
                 .map(server -> List.of(

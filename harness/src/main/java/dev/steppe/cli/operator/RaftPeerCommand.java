@@ -27,7 +27,7 @@ abstract class RaftPeerCommand extends RemoteCommand {
     }
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         if (id.isEmpty() == peerAddress.isEmpty()) {
             throw misused("name the server by --peer-id or by --peer-address");
         }

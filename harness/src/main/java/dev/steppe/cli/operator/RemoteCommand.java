@@ -18,8 +18,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * A command that asks a running agent, with the options that all of them have: which agent, region and namespace, and
- * how the answer is printed. Like those of Nomad's command, their options may begin with a single dash.
+ * A command that calls a running agent, with the options that all of them have: which agent, region and namespace, and
+ * how the response is printed. Like those of Nomad's command, their options may begin with a single dash.
  */
 @Command(mixinStandardHelpOptions = true, exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 abstract class RemoteCommand implements Callable<Integer> {
@@ -62,11 +62,11 @@ abstract class RemoteCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws OperatingFault, IOException, InterruptedException {
-        return ask(AgentClient.of(address, region, namespace, tls.files()));
+        return execute(AgentClient.of(address, region, namespace, tls.files()));
     }
 
-    /** Asks the agent, prints the answer, and returns the exit code. */
-    abstract int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException;
+    /** Calls the agent, prints the response, and returns the exit code. */
+    abstract int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException;
 
     OutputOptions output() {
         return output;
@@ -82,8 +82,8 @@ abstract class RemoteCommand implements Callable<Integer> {
     }
 
     /** The refusal of arguments that do not fit together. */
-    ParameterException misused(String sentence) {
-        return new ParameterException(spec.commandLine(), sentence);
+    ParameterException misused(String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 
     /** The first digits of an id, or all of them if the user wants that. */
@@ -97,7 +97,7 @@ abstract class RemoteCommand implements Callable<Integer> {
         return isFirst ? of.name() : words(of.parent()) + "-" + of.name();
     }
 
-    /** Prints the answer as text, or as a document whose schema is named after the command. */
+    /** Prints the response as text, or as a document whose schema is named after the command. */
     void print(Consumer<ObjectNode> members, Consumer<ReportText> text) {
         output.print(
                 () -> {

@@ -61,7 +61,8 @@ final class ReportText {
 
     private static String printable(String text) {
         StringBuilder shown = new StringBuilder(text.length());
-        text.codePoints().forEach(one -> shown.appendCodePoint(Character.isISOControl(one) ? '?' : one));
+        text.codePoints()
+                .forEach(codePoint -> shown.appendCodePoint(Character.isISOControl(codePoint) ? '?' : codePoint));
         return shown.toString();
     }
 }

@@ -20,7 +20,7 @@ final class RolloutRetryCommand extends ChangeCommand {
     RolloutRetryCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode written =
                 agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/retry", JsonNodeFactory.instance.objectNode());
         return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());

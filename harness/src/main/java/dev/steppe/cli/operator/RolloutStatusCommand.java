@@ -26,7 +26,7 @@ final class RolloutStatusCommand extends RemoteCommand {
     RolloutStatusCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         String path = "/v1/rollout/" + AgentClient.encoded(job);
         ApiRollout rollout = ApiJson.read(agent.read(path), ApiRollout.class);
         String shown = "";
@@ -40,7 +40,7 @@ final class RolloutStatusCommand extends RemoteCommand {
             rollout = ApiJson.read(agent.read(path), ApiRollout.class);
         }
         ApiRollout last = rollout;
-        print(root -> root.setAll(RolloutTable.members(last)), text -> RolloutTable.print(last, text));
+        print(root -> root.setAll(RolloutTable.fields(last)), text -> RolloutTable.print(last, text));
         return 0;
     }
 

@@ -11,7 +11,7 @@ final class RolloutTable {
     private static final long SECOND_MS = 1_000;
     private static final long MINUTE_MS = 60 * SECOND_MS;
     private static final long HOUR_MS = 60 * MINUTE_MS;
-    /** An answer that is older than this is said to be so. */
+    /** A response that is older than this is said to be so. */
     private static final long OLD_MS = 10 * SECOND_MS;
 
     private RolloutTable() {}
@@ -54,8 +54,8 @@ final class RolloutTable {
         }
     }
 
-    /** The same as members of a document. */
-    static ObjectNode members(ApiRollout rollout) {
+    /** The same as fields of a document. */
+    static ObjectNode fields(ApiRollout rollout) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         root.put("jobId", rollout.jobId()).put("rolloutId", rollout.id());
         root.put("version", rollout.jobVersion());

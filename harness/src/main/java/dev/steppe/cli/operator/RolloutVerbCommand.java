@@ -29,12 +29,12 @@ abstract class RolloutVerbCommand extends RemoteCommand {
     }
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode json = agent.put(
                 "/v1/rollout/" + AgentClient.encoded(job) + "/" + verb,
                 JsonNodeFactory.instance.objectNode().put("Region", only));
         ApiRollout rollout = ApiJson.read(json, ApiRollout.class);
-        print(root -> root.setAll(RolloutTable.members(rollout)), text -> RolloutTable.print(rollout, text));
+        print(root -> root.setAll(RolloutTable.fields(rollout)), text -> RolloutTable.print(rollout, text));
         return rollout.problem().isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
     }
 

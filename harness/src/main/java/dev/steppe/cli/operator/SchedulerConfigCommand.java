@@ -47,7 +47,7 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
         Show() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             print(read(agent));
             return 0;
         }
@@ -127,7 +127,7 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
         Change() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             ObjectNode config = read(agent);
             if (algorithm != null) {
                 config.put("SchedulerAlgorithm", algorithm);

@@ -19,7 +19,7 @@ final class ServerMembersCommand extends RemoteCommand {
     ServerMembersCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode json = agent.read("/v1/agent/members").path("Members");
         List<Member> members = ApiJson.readList(json, Member.class);
         Map<String, String> leaders = new TreeMap<>();

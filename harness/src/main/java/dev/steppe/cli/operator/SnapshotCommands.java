@@ -40,7 +40,7 @@ final class SnapshotCommands extends CommandGroup {
         private Path file = Path.of("");
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
             Path folder = file.toAbsolutePath().getParent();
             if (folder == null || !Files.isDirectory(folder) || Files.isDirectory(file)) {
                 throw new OperatingFault(file + " cannot be written: name a file in a directory that exists");
@@ -83,7 +83,7 @@ final class SnapshotCommands extends CommandGroup {
         private Path file = Path.of("");
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             HttpHeaders headers = agent.upload(ROUTE, file);
             headers.allValues("X-Nomad-Warnings").forEach(warning -> output().warn("warning: " + warning));
             long index = headers.firstValueAsLong(INDEX).orElse(0);

@@ -42,7 +42,7 @@ public final class StatusCommand extends RemoteCommand {
     }
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         Match match = id.isEmpty() ? new Match("job", "") : match(agent);
         List<String> words = new ArrayList<>(List.of(match.group(), spec().name()));
         for (ParseResult parsed : List.of(

@@ -11,7 +11,7 @@ final class SystemCollectCommand extends RemoteCommand {
     SystemCollectCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         agent.put("/v1/system/gc", JsonNodeFactory.instance.objectNode());
         print(root -> root.put("started", true), text -> text.line("the garbage collection has begun"));
         return 0;

@@ -31,7 +31,7 @@ final class VarGetCommand extends RemoteCommand {
     VarGetCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         JsonNode variable = agent.find(VariableWrite.target(path));
         if (variable == null) {
             throw new OperatingFault("variable " + path + " does not exist: list all with steppe var list");

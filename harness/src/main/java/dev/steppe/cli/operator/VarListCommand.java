@@ -21,7 +21,7 @@ final class VarListCommand extends RemoteCommand {
     VarListCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode variables = agent.read("/v1/vars?prefix=" + AgentClient.encoded(prefix));
         List<List<String>> rows = ApiJson.readList(variables, ApiVariable.Stub.class).stream()
                 .map(stub -> List.of(

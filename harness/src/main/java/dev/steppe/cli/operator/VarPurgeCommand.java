@@ -11,7 +11,7 @@ final class VarPurgeCommand extends VariableWrite {
     VarPurgeCommand() {}
 
     @Override
-    long usualIndex() {
+    long defaultIndex() {
         return -1;
     }
 
@@ -21,7 +21,7 @@ final class VarPurgeCommand extends VariableWrite {
     }
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode unused = write(agent);
         print(root -> root.put("path", path()), text -> text.line("variable " + path() + " purged"));
         return 0;

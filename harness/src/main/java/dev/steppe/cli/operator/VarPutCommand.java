@@ -42,7 +42,7 @@ final class VarPutCommand extends VariableWrite {
     VarPutCommand() {}
 
     @Override
-    long usualIndex() {
+    long defaultIndex() {
         return isForced ? -1 : 0;
     }
 
@@ -81,7 +81,7 @@ final class VarPutCommand extends VariableWrite {
     }
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         ObjectNode written = (ObjectNode) write(agent);
         written.remove("Items");
         print(

@@ -24,14 +24,14 @@ abstract class VariableWrite extends RemoteCommand {
     abstract JsonNode send(AgentClient agent, String target) throws OperatingFault, InterruptedException;
 
     /** The condition if the user gives none; -1 = none. */
-    abstract long usualIndex();
+    abstract long defaultIndex();
 
     String path() {
         return path;
     }
 
     JsonNode write(AgentClient agent) throws OperatingFault, InterruptedException {
-        long index = checkIndex >= 0 ? checkIndex : usualIndex();
+        long index = checkIndex >= 0 ? checkIndex : defaultIndex();
         try {
             return send(agent, target(path) + (index < 0 ? "" : "?cas=" + index));
         } catch (RefusedByAgent refusal) {

@@ -19,7 +19,7 @@ final class VolumeStatusCommand extends RemoteCommand {
     VolumeStatusCommand() {}
 
     @Override
-    int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         if (volume.isEmpty()) {
             list(agent.read("/v1/volumes"));
         } else {
@@ -51,7 +51,7 @@ final class VolumeStatusCommand extends RemoteCommand {
             JsonNode allocations = row.path("Allocations");
             if (!allocations.isEmpty()) {
                 text.line("");
-                text.table(AllocationRows.HEADINGS, AllocationRows.of(allocations, this::id));
+                text.table(AllocationListing.HEADINGS, AllocationListing.of(allocations, this::id));
             }
         });
     }

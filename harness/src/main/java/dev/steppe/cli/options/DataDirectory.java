@@ -47,9 +47,9 @@ public final class DataDirectory implements AutoCloseable {
             }
             return new DataDirectory(Files.createTempDirectory(parent, "steppe-"), true);
         }
-        Path usual = Path.of(System.getProperty("java.io.tmpdir"));
-        boolean isOther = isInMemory(usual) && Files.isWritable(DISK) && !isInMemory(DISK);
-        return new DataDirectory(Files.createTempDirectory(isOther ? DISK : usual, "steppe-"), true);
+        Path defaultPath = Path.of(System.getProperty("java.io.tmpdir"));
+        boolean isOther = isInMemory(defaultPath) && Files.isWritable(DISK) && !isInMemory(DISK);
+        return new DataDirectory(Files.createTempDirectory(isOther ? DISK : defaultPath, "steppe-"), true);
     }
 
     /**
@@ -103,9 +103,9 @@ public final class DataDirectory implements AutoCloseable {
      * being deleted at the end of the process.
      */
     public static HaltSwitch haltSwitch() {
-        return (exitCode, sentence, cause) -> {
+        return (exitCode, message, cause) -> {
             if (!TemporaryDirectories.isRemoving()) {
-                HaltSwitch.process().halt(exitCode, sentence, cause);
+                HaltSwitch.process().halt(exitCode, message, cause);
             }
         };
     }

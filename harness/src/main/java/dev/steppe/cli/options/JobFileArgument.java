@@ -57,7 +57,7 @@ public final class JobFileArgument {
         }
     }
 
-    /** Reads the file. The fault has a sentence for each problem, with its line and column. */
+    /** Reads the file. The fault has a message for each problem, with its line and column. */
     public Submission read() throws OperatingFault, IOException {
         JobFileReading reading = name.equals(STANDARD_INPUT)
                 ? JobFileReader.read("standard input", System.in.readNBytes(INPUT_MAX_BYTES), variables.variables())
@@ -65,7 +65,7 @@ public final class JobFileArgument {
         if (reading instanceof JobFileReading.Accepted accepted) {
             return new Submission(accepted.job(), parsed(accepted.document()));
         }
-        throw new OperatingFault(String.join(System.lineSeparator(), ((JobFileReading.Refused) reading).sentences()));
+        throw new OperatingFault(String.join(System.lineSeparator(), ((JobFileReading.Refused) reading).messages()));
     }
 
     private static ObjectNode parsed(String document) {

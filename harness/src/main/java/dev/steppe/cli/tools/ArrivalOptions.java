@@ -164,8 +164,8 @@ final class ArrivalOptions {
         }
     }
 
-    private ParameterException refusal(String sentence) {
-        return new ParameterException(command.commandLine(), sentence);
+    private ParameterException refusal(String message) {
+        return new ParameterException(command.commandLine(), message);
     }
 
     /** The pace of {@code profile}. */
@@ -205,7 +205,7 @@ final class ArrivalOptions {
         return ramp != null;
     }
 
-    /** The search for the knee; null if none was asked for. */
+    /** The search for the knee; null if none was requested. */
     @Nullable
     KneeSearch search() {
         return ramp == null ? null : new KneeSearch(ramp.from(), ramp.to());

@@ -131,8 +131,8 @@ public final class DemoCommand implements Callable<Integer> {
         }
         Job job = jobFile == null ? builtInJob() : JobFile.read(jobFile, variables.variables());
         String where = jobFile == null ? "the built-in job" : jobFile.toString();
-        DemoRun.hindrance(job).ifPresent(sentence -> {
-            throw usage("--job " + where + ": " + sentence);
+        DemoRun.hindrance(job).ifPresent(message -> {
+            throw usage("--job " + where + ": " + message);
         });
         return job;
     }
@@ -171,7 +171,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private ParameterException usage(String sentence) {
-        return new ParameterException(spec.commandLine(), sentence);
+    private ParameterException usage(String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 }

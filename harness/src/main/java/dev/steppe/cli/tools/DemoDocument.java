@@ -13,7 +13,7 @@ final class DemoDocument {
         this.report = report;
     }
 
-    /** The document, with members in the documented order. */
+    /** The document, with fields in the documented order. */
     String text() {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         root.put("schema", "steppe/demo/v1");
@@ -24,7 +24,7 @@ final class DemoDocument {
         ArrayNode rollouts = root.putArray("rollouts");
         report.rollouts().forEach(rollout -> rollout(rollouts.addObject(), rollout));
         ArrayNode timing = root.putArray("timing");
-        report.timing().forEach(one -> timing(timing.addObject(), one));
+        report.timing().forEach(measured -> timing(timing.addObject(), measured));
         return root.toPrettyString();
     }
 

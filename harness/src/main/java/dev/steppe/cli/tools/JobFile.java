@@ -17,7 +17,7 @@ public final class JobFile {
     private JobFile() {}
 
     /**
-     * The job in {@code file}, which is in HCL or JSON. The fault has one sentence for each problem, with the file, the
+     * The job in {@code file}, which is in HCL or JSON. The fault has one message for each problem, with the file, the
      * field and the position.
      */
     public static Job read(Path file, JobVariables variables) throws OperatingFault, IOException {
@@ -25,18 +25,18 @@ public final class JobFile {
         if (reading instanceof JobFileReading.Accepted accepted) {
             return accepted.job();
         }
-        throw new OperatingFault(String.join(System.lineSeparator(), ((JobFileReading.Refused) reading).sentences()));
+        throw new OperatingFault(String.join(System.lineSeparator(), ((JobFileReading.Refused) reading).messages()));
     }
 
-    /** The job in {@code document}, in JSON. The fault has one sentence for each problem, with {@code where}. */
+    /** The job in {@code document}, in JSON. The fault has one message for each problem, with {@code where}. */
     public static Job read(String where, byte[] document) throws OperatingFault {
         JobReading reading = JobDocumentReader.read(document);
         if (reading instanceof JobReading.Accepted accepted) {
             return accepted.job();
         }
-        List<String> sentences = ((JobReading.Refused) reading).sentences();
-        throw new OperatingFault(sentences.stream()
-                .map(sentence -> where + ": " + sentence)
+        List<String> messages = ((JobReading.Refused) reading).messages();
+        throw new OperatingFault(messages.stream()
+                .map(message -> where + ": " + message)
                 .collect(Collectors.joining(System.lineSeparator())));
     }
 }

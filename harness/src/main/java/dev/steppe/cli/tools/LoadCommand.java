@@ -221,8 +221,8 @@ public final class LoadCommand implements Callable<Integer> {
 
     private int compare() throws OperatingFault, IOException {
         List<Run> runs = new ArrayList<>();
-        for (Path one : compared) {
-            runs.add(LoadFiles.read(one));
+        for (Path path : compared) {
+            runs.add(LoadFiles.read(path));
         }
         Report comparison = new Report(runs);
         files.writeComparison(comparison);
@@ -283,7 +283,7 @@ public final class LoadCommand implements Callable<Integer> {
         }
     }
 
-    private ParameterException usage(String sentence) {
-        return new ParameterException(spec.commandLine(), sentence);
+    private ParameterException usage(String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 }

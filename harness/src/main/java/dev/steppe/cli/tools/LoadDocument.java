@@ -18,7 +18,7 @@ final class LoadDocument {
         this.report = report;
     }
 
-    /** The document, with members in the documented order. */
+    /** The document, with fields in the documented order. */
     String text() {
         return root().toPrettyString();
     }

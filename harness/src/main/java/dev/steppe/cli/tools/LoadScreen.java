@@ -72,7 +72,7 @@ final class LoadScreen {
         if (report.ramp() != null) {
             ramp(report.ramp());
         }
-        outcome.violations().stream().limit(20).forEach(one -> print("violated: %s", one));
+        outcome.violations().stream().limit(20).forEach(violation -> print("violated: %s", violation));
     }
 
     private void operations(Operations all, LoadOptions options) {

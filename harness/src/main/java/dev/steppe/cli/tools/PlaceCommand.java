@@ -4,8 +4,8 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
 import dev.steppe.console.OutputOptions;
 import dev.steppe.console.ReadableFile;
-import dev.steppe.place.PlaceAnswer;
 import dev.steppe.place.PlaceDocument;
+import dev.steppe.place.PlaceResult;
 import dev.steppe.place.PlaceScreen;
 import dev.steppe.place.WorldPlanning;
 import dev.steppe.place.world.World;
@@ -51,9 +51,9 @@ public final class PlaceCommand implements Callable<Integer> {
             throw new OperatingFault(
                     worldFile + ": job " + world.evaluation().job() + " cannot be submitted: " + refusal);
         }
-        PlaceAnswer answer = WorldPlanning.answer(world, explains);
-        output.print(() -> new PlaceDocument(world, answer).text(), out -> new PlaceScreen(out).print(world, answer));
-        return answer.isComplete() ? 0 : INCOMPLETE_EXIT_CODE;
+        PlaceResult result = WorldPlanning.result(world, explains);
+        output.print(() -> new PlaceDocument(world, result).text(), out -> new PlaceScreen(out).print(world, result));
+        return result.isComplete() ? 0 : INCOMPLETE_EXIT_CODE;
     }
 
     private World world() throws OperatingFault, IOException {

@@ -9,8 +9,8 @@ final class PlannerOption {
     @Range(to = 64)
     private int count;
 
-    PlannerOption(int usualCount) {
-        count = usualCount;
+    PlannerOption(int defaultCount) {
+        count = defaultCount;
     }
 
     int count() {

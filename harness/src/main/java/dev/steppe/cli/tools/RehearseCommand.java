@@ -84,8 +84,8 @@ public final class RehearseCommand implements Callable<Integer> {
         if (multiregion == null) {
             throw usage("the job names no regions: add a multiregion block");
         }
-        DemoRun.hindrance(job).ifPresent(sentence -> {
-            throw usage(sentence);
+        DemoRun.hindrance(job).ifPresent(message -> {
+            throw usage(message);
         });
         List<Planned> faults = new ArrayList<>();
         failing.forEach(text -> faults.add(planned("--fail", Fault.FAIL, text, multiregion)));
@@ -110,15 +110,15 @@ public final class RehearseCommand implements Callable<Integer> {
                     + String.join(", ", multiregion.regionNames()));
         }
         return STATES.stream()
-                .filter(one -> one.text().equals(state))
+                .filter(status -> status.text().equals(state))
                 .findFirst()
-                .map(one -> new Planned(fault, region, one))
+                .map(status -> new Planned(fault, region, status))
                 .orElseThrow(() -> usage(
                         option + " " + text + ": write " + region + "@ and pending, running, blocked or unblocking"));
     }
 
-    private ParameterException usage(String sentence) {
-        return new ParameterException(spec.commandLine(), sentence);
+    private ParameterException usage(String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 
     private static DemoReport.Region region(Rehearsal.Part part) {

@@ -25,12 +25,12 @@ final class ReplayDocument {
         this.policy = policy;
     }
 
-    /** The document, with members in the documented order. */
+    /** The document, with fields in the documented order. */
     String text() {
         return members().toPrettyString();
     }
 
-    /** The document of a replay with tenants, which has additional members. */
+    /** The document of a replay with tenants, which has additional fields. */
     static String text(VmReplayReport report, long seed) {
         ObjectNode root = new ReplayDocument(report.replay(), seed, TENANT_POLICY).members();
         root.put("orders", report.orders());

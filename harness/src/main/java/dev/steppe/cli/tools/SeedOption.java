@@ -13,8 +13,8 @@ final class SeedOption {
     private @Nullable Long seed;
 
     /** Without a default, each run draws a seed. */
-    SeedOption(@Nullable Long usual) {
-        seed = usual;
+    SeedOption(@Nullable Long defaultValue) {
+        seed = defaultValue;
     }
 
     /** The seed of this run; call it once. */

@@ -113,8 +113,8 @@ public final class SimCommand implements Callable<Integer> {
         }
         List<?> failed = (List<?>) part(tree, "failedSeeds");
         output.print(() -> document(tree), out -> print(out, tree));
-        for (Object one : failed) {
-            Map<?, ?> failure = (Map<?, ?>) one;
+        for (Object outcome : failed) {
+            Map<?, ?> failure = (Map<?, ?>) outcome;
             if (failure.get("steps") instanceof List<?> steps) {
                 output.inform("a short run that violates " + failure.get("invariant") + ":");
                 steps.forEach(step -> output.inform("  " + step));

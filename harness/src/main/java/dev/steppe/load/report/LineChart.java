@@ -112,12 +112,12 @@ final class LineChart {
     }
 
     private void draw(StringBuilder svg, int number, Scale across, Scale up) {
-        Series one = series.get(number);
+        Series line = series.get(number);
         StringBuilder path = new StringBuilder();
-        for (Point point : one.points()) {
+        for (Point point : line.points()) {
             double atX = across.at(point.x());
             double atY = up.at(point.y());
-            if (one.isLine()) {
+            if (line.isLine()) {
                 path.append(String.format(Locale.ROOT, "%s%.1f %.1f", path.length() == 0 ? "M" : "L", atX, atY));
             } else {
                 add(svg, "<circle class=\"mark s%d\" cx=\"%.1f\" cy=\"%.1f\" r=\"4\"/>", number, atX, atY);
@@ -130,7 +130,7 @@ final class LineChart {
 
     private List<Double> values(boolean isX) {
         return series.stream()
-                .flatMap(one -> one.points().stream())
+                .flatMap(line -> line.points().stream())
                 .map(point -> isX ? point.x() : point.y())
                 .toList();
     }

@@ -11,14 +11,14 @@ final class Markup {
     static String html(String text) {
         StringBuilder html = new StringBuilder(text.length() + 16);
         for (int i = 0; i < text.length(); i++) {
-            char one = text.charAt(i);
-            switch (one) {
+            char c = text.charAt(i);
+            switch (c) {
                 case '&' -> html.append("&amp;");
                 case '<' -> html.append("&lt;");
                 case '>' -> html.append("&gt;");
                 case '"' -> html.append("&quot;");
                 case '\'' -> html.append("&#39;");
-                default -> html.append(Character.isISOControl(one) ? ' ' : one);
+                default -> html.append(Character.isISOControl(c) ? ' ' : c);
             }
         }
         return html.toString();
@@ -28,11 +28,11 @@ final class Markup {
     static String markdown(String text) {
         StringBuilder escaped = new StringBuilder(text.length() + 16);
         for (int i = 0; i < text.length(); i++) {
-            char one = text.charAt(i);
-            if (MARKDOWN.indexOf(one) >= 0) {
+            char c = text.charAt(i);
+            if (MARKDOWN.indexOf(c) >= 0) {
                 escaped.append('\\');
             }
-            escaped.append(Character.isISOControl(one) ? ' ' : one);
+            escaped.append(Character.isISOControl(c) ? ' ' : c);
         }
         return escaped.toString();
     }

@@ -69,8 +69,8 @@ final class ReportPage {
         html.append("<h2>").append(Markup.html(name)).append("</h2>\n");
     }
 
-    private void note(String sentence) {
-        html.append("<p class=\"note\">").append(Markup.html(sentence)).append("</p>\n");
+    private void note(String message) {
+        html.append("<p class=\"note\">").append(Markup.html(message)).append("</p>\n");
     }
 
     private void ramps() {

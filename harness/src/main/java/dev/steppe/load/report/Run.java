@@ -35,9 +35,9 @@ public record Run(String name, JsonNode document) {
 
     /** What {@code phase} says of a stage; missing if it does not. */
     JsonNode stage(String phase, String stage) {
-        for (JsonNode one : phase(phase).path("stages")) {
-            if (one.path("name").asText().equals(stage)) {
-                return one;
+        for (JsonNode entry : phase(phase).path("stages")) {
+            if (entry.path("name").asText().equals(stage)) {
+                return entry;
             }
         }
         return MissingNode.getInstance();

@@ -69,7 +69,7 @@ record Table(String title, List<String> header, List<List<String>> rows) {
             for (int column = 0; column < row.size(); column++) {
                 int at = column;
                 int width = all.stream()
-                        .mapToInt(one -> at < one.size() ? one.get(at).length() : 0)
+                        .mapToInt(list -> at < list.size() ? list.get(at).length() : 0)
                         .max()
                         .orElse(0);
                 String padding = " ".repeat(width - row.get(column).length());

@@ -2,7 +2,7 @@
  * How does an engineer see what a load run found out?
  *
  * <p>Turns the JSON documents of one or two runs into tables and charts: one page of HTML that needs nothing else,
- * Markdown, or plain text. Members that a document lacks are left out, so that runs of other versions can be compared.
+ * Markdown, or plain text. Fields that a document lacks are left out, so that runs of other versions can be compared.
  *
  * <p>Not here: running tests ({@code load}), writing the documents ({@code cli}).
  */

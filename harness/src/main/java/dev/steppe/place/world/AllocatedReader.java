@@ -74,9 +74,9 @@ final class AllocatedReader {
             return new TaskLife(phase, life.flag("Sidecar", false), false, 0);
         }
         if (group != null) {
-            for (Task one : group.tasks()) {
-                if (one.name().equals(task)) {
-                    return one.life();
+            for (Task candidate : group.tasks()) {
+                if (candidate.name().equals(task)) {
+                    return candidate.life();
                 }
             }
         }
@@ -160,13 +160,13 @@ final class AllocatedReader {
             return node != null
                     && node.equipment().networks().stream()
                             .flatMap(network -> network.addresses().stream())
-                            .anyMatch(one -> one.address().equals(text));
+                            .anyMatch(candidate -> candidate.address().equals(text));
         }
 
         private boolean isShared(String label) {
             return group != null
                     && group.needs().network().ports().stream()
-                            .filter(one -> one.label().equals(label))
+                            .filter(candidate -> candidate.label().equals(label))
                             .anyMatch(NetworkAsk.Port::ignoreCollision);
         }
     }

@@ -39,10 +39,10 @@ final class AllocationReader {
     }
 
     /**
-     * All allocations in document order. If an allocation does not list its resources, it gets what its job asks for.
+     * All allocations in document order. If an allocation does not list its resources, it gets what its job requests.
      */
     List<Allocation> read(List<ObjectReader> documents) {
-        documents.forEach(one -> ids.allocation(one.text("ID", "")));
+        documents.forEach(document -> ids.allocation(document.text("ID", "")));
         List<Allocation> allocations = new ArrayList<>();
         for (ObjectReader document : documents) {
             Allocation read = allocation(document);
@@ -194,7 +194,8 @@ final class AllocationReader {
     private static boolean isLeader(@Nullable TaskGroup group, String task) {
         return group != null
                 && group.tasks().stream()
-                        .anyMatch(one -> one.name().equals(task) && one.life().leader());
+                        .anyMatch(candidate -> candidate.name().equals(task)
+                                && candidate.life().leader());
     }
 
     /** The highest normalised score in the document. */

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Assigns resources to allocations whose document does not list them: what their job asks for, with the first free
+ * Assigns resources to allocations whose document does not list them: what their job requests, with the first free
  * cores and devices. Static ports are assigned; dynamic ports are unknown and stay unassigned. Allocations with listed
  * resources must be added first.
  */
@@ -42,18 +42,20 @@ final class DefaultAssignments {
                     cores.add(core);
                 }
             }
-            for (DeviceAsk ask : task.needs().devices()) {
-                List<Held.Device> given = devices(task.name(), ask, node, occupancy);
+            for (DeviceAsk request : task.needs().devices()) {
+                List<Held.Device> given = devices(task.name(), request, node, occupancy);
                 devices.addAll(given);
                 occupancy.take(new Held(List.of(), List.of(), given, 0));
             }
         }
         Held held = new Held(ports(group, node), List.copyOf(cores), devices, 0);
         occupancy.take(new Held(held.ports(), held.cores(), List.of(), 0));
-        Resources ask = group.resources();
+        Resources demand = group.resources();
         int coresMhz = cores.size() * node.equipment().cores().coreMhz();
         return with(
-                allocation, new Resources(Math.addExact(ask.cpuMhz(), coresMhz), ask.memoryMb(), ask.diskMb()), held);
+                allocation,
+                new Resources(Math.addExact(demand.cpuMhz(), coresMhz), demand.memoryMb(), demand.diskMb()),
+                held);
     }
 
     /** The allocation with other resources. */
@@ -78,24 +80,24 @@ final class DefaultAssignments {
     }
 
     /** Devices of the first model with enough of them, else of several models; empty if there are too few. */
-    private static List<Held.Device> devices(String task, DeviceAsk ask, Node node, Occupancy occupancy) {
-        int wanted = Math.max(1, ask.count());
+    private static List<Held.Device> devices(String task, DeviceAsk request, Node node, Occupancy occupancy) {
+        int wanted = Math.max(1, request.count());
         List<Held.Device> mixed = new ArrayList<>();
         int left = wanted;
         for (DeviceGroup group : node.equipment().devices()) {
             boolean isMeant = List.of(group.type(), group.vendor() + "/" + group.type(), group.id())
-                    .contains(ask.name());
+                    .contains(request.name());
             List<String> free = group.instances().stream()
                     .map(DeviceGroup.Instance::id)
-                    .filter(id -> isMeant && occupancy.isDeviceFree(group.id(), id, ask.thousandths()))
+                    .filter(id -> isMeant && occupancy.isDeviceFree(group.id(), id, request.thousandths()))
                     .limit(wanted)
                     .toList();
             if (free.size() == wanted) {
-                return List.of(new Held.Device(task, group.id(), free, ask.thousandths()));
+                return List.of(new Held.Device(task, group.id(), free, request.thousandths()));
             }
             List<String> some = free.subList(0, Math.min(left, free.size()));
             if (!some.isEmpty()) {
-                mixed.add(new Held.Device(task, group.id(), some, ask.thousandths()));
+                mixed.add(new Held.Device(task, group.id(), some, request.thousandths()));
                 left -= some.size();
             }
         }

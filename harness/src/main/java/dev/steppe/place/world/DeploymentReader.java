@@ -40,10 +40,10 @@ final class DeploymentReader {
     /** Sorts deployments by age and assigns ids in that order: the latest deployment of a job has the highest id. */
     List<ObjectReader> order(List<ObjectReader> documents) {
         List<ObjectReader> byAge = new ArrayList<>(documents);
-        byAge.sort(Comparator.comparingLong((ObjectReader one) -> one.index("CreateIndex", 0))
-                .thenComparingLong(one -> one.index("JobCreateIndex", 0))
-                .thenComparingLong(one -> one.index("JobVersion", 0)));
-        byAge.forEach(one -> ids.deployment(one.text("ID", "")));
+        byAge.sort(Comparator.comparingLong((ObjectReader document) -> document.index("CreateIndex", 0))
+                .thenComparingLong(document -> document.index("JobCreateIndex", 0))
+                .thenComparingLong(document -> document.index("JobVersion", 0)));
+        byAge.forEach(document -> ids.deployment(document.text("ID", "")));
         return byAge;
     }
 

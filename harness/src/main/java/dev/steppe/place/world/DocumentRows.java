@@ -42,8 +42,8 @@ final class DocumentRows {
         if (!namespace.isEmpty()) {
             return new JobKey(namespace, known);
         }
-        JobKey usual = JobKey.of(known);
-        return versions.containsKey(usual) ? usual : keysById.getOrDefault(known, usual);
+        JobKey defaultJob = JobKey.of(known);
+        return versions.containsKey(defaultJob) ? defaultJob : keysById.getOrDefault(known, defaultJob);
     }
 
     /** The current version; null if the document does not contain the job. */

@@ -24,12 +24,12 @@ final class Fleet {
     /**
      * Reads all nodes and adds them to {@link DocumentRows}.
      *
-     * @param drivers drivers that the jobs ask for; a node that lists no drivers gets all of them
+     * @param drivers drivers that the jobs request; a node that lists no drivers gets all of them
      */
     List<NodeReading> read(SortedSet<String> drivers) {
         List<NodeReading> nodes = new ArrayList<>();
         for (ObjectReader document : world.objects("Nodes")) {
-            NodeReading read = NodeReader.read(document);
+            NodeReading read = NodeDocumentReader.read(document);
             if (read.isDriverless()) {
                 read = with(read, equipped(read.node(), drivers));
             }

@@ -7,6 +7,6 @@ import dev.steppe.model.node.NodeStatus;
 /**
  * A node as a document describes it.
  *
- * @param isDriverless whether the document lists no drivers, neither in their own member nor among the attributes
+ * @param isDriverless whether the document lists no drivers, neither in their own field nor among the attributes
  */
 public record NodeReading(Node node, NodeStatus status, Eligibility eligibility, boolean isDriverless) {}

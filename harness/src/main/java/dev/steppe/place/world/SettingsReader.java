@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class SettingsReader {
     private SettingsReader() {}
 
-    /** Absent members get their defaults; see {@code engine/docs/reference/scheduler-configuration.md}. */
+    /** Absent fields get their defaults; see {@code engine/docs/reference/scheduler-configuration.md}. */
     static SchedulerConfig config(ObjectReader world) {
         ObjectReader config = world.part("SchedulerConfig");
         ObjectReader preemption = config.part("PreemptionConfig");
-        Preemption usual = SchedulerConfig.DEFAULT.preemption();
+        Preemption defaults = SchedulerConfig.DEFAULT.preemption();
         return new SchedulerConfig(
                 config.word("SchedulerAlgorithm", Algorithm.class, Algorithm.BINPACK),
                 new Preemption(
-                        preemption.flag("SystemSchedulerEnabled", usual.system()),
-                        preemption.flag("SysBatchSchedulerEnabled", usual.sysbatch()),
-                        preemption.flag("BatchSchedulerEnabled", usual.batch()),
-                        preemption.flag("ServiceSchedulerEnabled", usual.service())),
+                        preemption.flag("SystemSchedulerEnabled", defaults.system()),
+                        preemption.flag("SysBatchSchedulerEnabled", defaults.sysbatch()),
+                        preemption.flag("BatchSchedulerEnabled", defaults.batch()),
+                        preemption.flag("ServiceSchedulerEnabled", defaults.service())),
                 config.flag("MemoryOversubscriptionEnabled", false),
                 config.flag("RejectJobRegistration", false),
                 config.flag("PauseEvalBroker", false));
@@ -56,7 +56,7 @@ final class SettingsReader {
     /** Host and CSI volumes. A volume without a type is a host volume if it names a node. */
     static List<Volume> volumes(ObjectReader world, WorldIds ids, Collection<Allocation> allocations) {
         Map<String, Allocation> known = new HashMap<>(); // Looked up, never iterated.
-        allocations.forEach(one -> known.put(ids.text(one.id()), one));
+        allocations.forEach(allocation -> known.put(ids.text(allocation.id()), allocation));
         List<Volume> volumes = new ArrayList<>();
         for (ObjectReader volume : world.objects("Volumes")) {
             String nodeId = volume.text("NodeID", "");
@@ -96,11 +96,11 @@ final class SettingsReader {
 
     private static List<SortedMap<String, String>> topologies(ObjectReader volume) {
         return volume.objects("Topologies").stream()
-                .map(one -> one.textMap("Segments"))
+                .map(topology -> topology.textMap("Segments"))
                 .toList();
     }
 
-    /** Claims are either a list, or two objects with allocation ids as member names. */
+    /** Claims are either a list, or two objects with allocation ids as field names. */
     private static List<Volume.Claim> claims(ObjectReader volume, WorldIds ids, Map<String, Allocation> known) {
         List<Volume.Claim> claims = new ArrayList<>();
         for (ObjectReader claim : volume.objects("Claims")) {

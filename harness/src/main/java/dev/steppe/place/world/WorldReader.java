@@ -27,8 +27,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Reads a world file; see {@code engine/docs/measure/world-file.md}, Document. Unknown members are ignored. Jobs are
- * not validated as submissions, since a world may contain jobs that an older server accepted;
+ * Reads a world file; see {@code engine/docs/measure/world-file.md}, Document. Unknown fields are ignored. Jobs are not
+ * validated as submissions, since a world may contain jobs that an older server accepted;
  * {@link World#submissionRefusal} validates the job of the evaluation.
  */
 public final class WorldReader {
@@ -49,12 +49,12 @@ public final class WorldReader {
         this.world = world;
     }
 
-    /** Why a document was rejected, in one sentence with the position. */
+    /** Why a document was rejected, in a message with the position. */
     public static final class Refused extends Exception {
         private static final long serialVersionUID = 1L;
 
         Refused(DocumentProblem problem) {
-            super(problem.sentence());
+            super(problem.message());
         }
     }
 
@@ -127,9 +127,7 @@ public final class WorldReader {
         return jobs;
     }
 
-    /**
-     * Members without a value get defaults that differ by version, as if each version had been submitted on its own.
-     */
+    /** Fields without a value get defaults that differ by version, as if each version had been submitted on its own. */
     private static JobVersion version(ObjectReader document, Job spec, long specHash) {
         long version = document.index("Version", 0);
         long createIndex = Math.max(FIRST_INDEX, document.index("CreateIndex", FIRST_INDEX));
@@ -176,7 +174,7 @@ public final class WorldReader {
         return true;
     }
 
-    /** The drivers that the jobs ask for, in order. */
+    /** The drivers that the jobs request, in order. */
     private static SortedSet<String> drivers(List<JobVersion> jobs) {
         TreeSet<String> drivers = new TreeSet<>();
         for (JobVersion row : jobs) {
@@ -230,9 +228,9 @@ public final class WorldReader {
     }
 
     private static Trigger trigger(String text) {
-        for (Trigger one : Trigger.values()) {
-            if (one.text().equals(text)) {
-                return one;
+        for (Trigger trigger : Trigger.values()) {
+            if (trigger.text().equals(text)) {
+                return trigger;
             }
         }
         return Trigger.SCHEDULED;

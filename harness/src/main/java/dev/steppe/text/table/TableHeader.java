@@ -101,7 +101,7 @@ record TableHeader(char separator, boolean isLoose, long line, List<Integer> pla
 
     private static List<String> missing(List<Column> columns, List<String> names) {
         return columns.stream()
-                .filter(one -> one.isNeeded() && one.placeIn(names) == Column.NOWHERE)
+                .filter(column -> column.isNeeded() && column.placeIn(names) == Column.NOWHERE)
                 .map(Column::name)
                 .toList();
     }

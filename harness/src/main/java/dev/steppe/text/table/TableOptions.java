@@ -6,7 +6,7 @@ import java.util.function.Consumer;
  * Options for reading tables.
  *
  * @param decimalMark {@code .} or {@code ,}; 0 to detect it
- * @param notes receives a sentence about each table with lines that were skipped, such as totals
+ * @param notes receives a message about each table with lines that were skipped, such as totals
  */
 public record TableOptions(char decimalMark, Consumer<String> notes) {
     /** Detects the decimal mark and writes notes to standard error. */

@@ -248,7 +248,7 @@ public final class TableReader implements AutoCloseable {
 
     private static String shown(String value) {
         StringBuilder shown = new StringBuilder("'");
-        value.chars().limit(SHOWN_MAX).forEach(one -> shown.append(Character.isISOControl(one) ? ' ' : (char) one));
+        value.chars().limit(SHOWN_MAX).forEach(c -> shown.append(Character.isISOControl(c) ? ' ' : (char) c));
         return shown.append(value.length() > SHOWN_MAX ? "…'" : "'").toString();
     }
 
@@ -276,8 +276,8 @@ public final class TableReader implements AutoCloseable {
             return known == number.decimalMark() ? number.value() : number.grouped();
         }
         // In a comma-separated file, a point is the decimal mark, and a number with thousands separators is quoted.
-        boolean isUsual = header.separator() == ',' && isWhole == (number.decimalMark() == ',');
-        if (!isUsual) {
+        boolean isDefault = header.separator() == ',' && isWhole == (number.decimalMark() == ',');
+        if (!isDefault) {
             throw fault(
                     column,
                     "is " + shown(text(column)) + ", which may be "

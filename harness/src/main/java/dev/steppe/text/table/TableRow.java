@@ -72,8 +72,8 @@ final class TableRow extends CsvCallbackHandler<TableRow> {
     }
 
     /** Includes NUL, with which fixed-width exports are padded. */
-    private static boolean isBlank(char one) {
-        return one <= ' ' ? one == 0 || Character.isWhitespace(one) : one >= 0x7F && Character.isSpaceChar(one);
+    private static boolean isBlank(char c) {
+        return c <= ' ' ? c == 0 || Character.isWhitespace(c) : c >= 0x7F && Character.isSpaceChar(c);
     }
 
     /** The first value that is not blank; empty if there is none. */

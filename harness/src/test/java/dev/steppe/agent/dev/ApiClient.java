@@ -29,7 +29,7 @@ public final class ApiClient {
         this.address = address;
     }
 
-    /** An answer: its index is 0 if it has none. */
+    /** A response: its index is 0 if it has none. */
     public record Reply(int status, String text, long index, HttpResponse<String> response) {
         public JsonNode json() throws IOException {
             return MAPPER.readTree(text);

@@ -1,6 +1,6 @@
 package dev.steppe.agent.dev;
 
-/** Bodies of submissions, with the members that the nomad command sends although they are not set. */
+/** Bodies of submissions, with the fields that the nomad command sends although they are not set. */
 final class ApiJobs {
     private ApiJobs() {}
 
@@ -9,8 +9,8 @@ final class ApiJobs {
         return service(id, count, version, "");
     }
 
-    /** The same with more members of the job, each with a comma behind it. */
-    static String service(String id, int count, int version, String members) {
+    /** The same with more fields of the job, each with a comma behind it. */
+    static String service(String id, int count, int version, String fields) {
         return """
                 {"Submission": {"Source": "job {}", "Format": "hcl2", "VariableFlags": {}, "Variables": ""},
                  "Region": "", "Namespace": "", "SecretID": "",
@@ -26,15 +26,15 @@ final class ApiJobs {
                     "Config": {"command": "/bin/sleep", "args": ["600"]}, "Env": {"VERSION": "%d"},
                     "Resources": {"CPU": 20, "Cores": null, "MemoryMB": 16, "Networks": null, "IOPS": null},
                     "KillTimeout": 1000000000, "Leader": false, "ShutdownDelay": 0, "KillSignal": "", "Kind": ""}]}]}}
-                """.formatted(id, id, members, count, version);
+                """.formatted(id, id, fields, count, version);
     }
 
-    /** A batch job; {@code members} as above. */
-    static String batch(String id, String members) {
+    /** A batch job; {@code fields} as above. */
+    static String batch(String id, String fields) {
         return """
                 {"Submission": {"Source": "job {}", "Format": "hcl2"},
                  "Job": {"ID": "%s", "Type": "batch", %s
                   "TaskGroups": [{"Name": "g", "Tasks": [{"Name": "t", "Driver": "exec"}]}]}}
-                """.formatted(id, members);
+                """.formatted(id, fields);
     }
 }

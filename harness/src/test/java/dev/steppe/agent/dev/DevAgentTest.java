@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A development agent with two regions, asked over HTTP as its clients do. */
+/** A development agent with two regions, called over HTTP as its clients do. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class DevAgentTest {
     private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
@@ -111,7 +111,7 @@ final class DevAgentTest {
         assertEquals(0, client.read("/v1/job/echo").path("Version").asInt(), "the same job is no new version");
     }
 
-    /** Nomad's command ends with a fault if a mount of an allocation lacks a member. */
+    /** Nomad's command ends with a fault if a mount of an allocation lacks a field. */
     @Test
     void completesTheMountsOfAnAllocationButNotThoseOfItsJob() throws Exception {
         String mounts = "\"VolumeMounts\": [{\"Volume\": \"v\", \"Destination\": \"/v\", \"ReadOnly\": null}], ";
@@ -145,7 +145,7 @@ final class DevAgentTest {
     }
 
     @Test
-    void answersAHeldReadWhenItsOwnRowsChange() throws Exception {
+    void answersABlockingQueryWhenItsOwnRowsChange() throws Exception {
         deployed(ApiJobs.service("quiet", 1, 1));
         deployed(ApiJobs.service("loud", 1, 1));
         Reply seen = client.get("/v1/job/quiet");
@@ -187,7 +187,7 @@ final class DevAgentTest {
     }
 
     @Test
-    void answersAHeldReadWhenItsTimeIsOver() throws Exception {
+    void answersABlockingQueryWhenItsTimeIsOver() throws Exception {
         Reply reply = client.get("/v1/jobs?index=99999999&wait=10ms");
         assertEquals(200, reply.status());
         assertTrue(reply.index() < 99_999_999);
@@ -199,7 +199,7 @@ final class DevAgentTest {
         deployed(ApiJobs.service("kept", 1, 1));
         String kept = ApiJobs.service("kept", 1, 2);
         long index = client.read("/v1/job/kept").path("JobModifyIndex").asLong();
-        for (String[] one : new String[][] {
+        for (String[] request : new String[][] {
             {"GET", "/v1/job/nosuch", "", "404", "job not found"},
             {"GET", "/v1/job/nosuch/versions", "", "404", "job versions not found"},
             {"GET", "/v1/job/nosuch/allocations", "", "200", "[]"},
@@ -236,8 +236,9 @@ final class DevAgentTest {
                 "Enforcing job modify index 1: job exists with conflicting job modify index: " + index
             },
         }) {
-            Reply reply = client.send(one[0], one[1], one[2]);
-            assertEquals(one[3] + " " + one[4], reply.status() + " " + reply.text(), one[0] + " " + one[1]);
+            Reply reply = client.send(request[0], request[1], request[2]);
+            assertEquals(
+                    request[3] + " " + request[4], reply.status() + " " + reply.text(), request[0] + " " + request[1]);
         }
     }
 
@@ -251,7 +252,7 @@ final class DevAgentTest {
         assertEquals(500, client.send("PUT", "/v1/jobs", body).status());
     }
 
-    /** Asks for the JSON of a job file whose group has this count. */
+    /** Requests the JSON of a job file whose group has this count. */
     private static Reply parsed(String count, boolean isWhole) throws IOException, InterruptedException {
         String file = """
                 job "h" {
@@ -435,7 +436,7 @@ final class DevAgentTest {
         return line.toString();
     }
 
-    /** Asks every route that only reads, for some of the newest rows of each kind. */
+    /** Calls every route that only reads, for some of the newest rows of each kind. */
     @Test
     void answersInTheFormThatItDescribes() throws Exception {
         deployed(ApiJobs.service("x-form", 2, 1));
@@ -466,7 +467,7 @@ final class DevAgentTest {
         rows.put("/v1/quota/usage", "/v1/quotas");
         rows.put("/v1/volume/host", "/v1/volumes");
         SchemaCheck check = new SchemaCheck(document);
-        int answerCount = 0;
+        int responseCount = 0;
         for (String path : (Iterable<String>) document.path("paths")::fieldNames) {
             JsonNode schema =
                     document.path("paths").path(path).at("/get/responses/200/content/application~1json/schema");
@@ -501,11 +502,11 @@ final class DevAgentTest {
                 if (!reply.text().equals("null")) {
                     check.check(path, reply.json(), schema);
                 }
-                answerCount++;
+                responseCount++;
             }
         }
-        assertEquals(List.of(), check.breaches());
-        assertTrue(answerCount > 60, "answers: " + answerCount);
+        assertEquals(List.of(), check.violations());
+        assertTrue(responseCount > 60, "answers: " + responseCount);
     }
 
     /** A query that sets those of the {@code parameters} of a route that add details to its response. */

@@ -86,20 +86,18 @@ public final class JavaSdkCalls implements AutoCloseable {
         return new Job().setId(id).setName(id).setType("service").addTaskGroups(group);
     }
 
-    private static WaitStrategy patience() {
+    private static WaitStrategy timeout() {
         return WaitStrategy.waitForSeconds(30);
     }
 
     /** Repeats a read, each time when something has changed, until the result is as wanted. */
     private static <T> QueryOptions<T> until(Predicate<T> isWanted) {
-        return QueryOptions.pollRepeatedlyUntil(NomadPredicates.responseValue(isWanted), patience());
+        return QueryOptions.pollRepeatedlyUntil(NomadPredicates.responseValue(isWanted), timeout());
     }
 
     private Evaluation completed(EvaluationResponse response) throws IOException, NomadException {
         assertTrue(response.getIndex().signum() > 0);
-        return client.getEvaluationsApi()
-                .pollForCompletion(response, patience())
-                .getValue();
+        return client.getEvaluationsApi().pollForCompletion(response, timeout()).getValue();
     }
 
     private Deployment deployment(Evaluation evaluation, String status) throws IOException, NomadException {
@@ -109,11 +107,11 @@ public final class JavaSdkCalls implements AutoCloseable {
     }
 
     public void findsServersAndNodesReady() throws Exception {
-        ServerQueryResponse<?> ready = client.pollUntilServerIsReady(false, null, patience());
+        ServerQueryResponse<?> ready = client.pollUntilServerIsReady(false, null, timeout());
         assertTrue(ready.hadKnownLeader());
         assertEquals(0, ready.getMillisSinceLastContact());
-        assertNotNull(client.pollUntilAgentIsReady(patience()));
-        assertNotNull(client.pollUntilClusterHealthy(patience()));
+        assertNotNull(client.pollUntilAgentIsReady(timeout()));
+        assertNotNull(client.pollUntilClusterHealthy(timeout()));
     }
 
     public void followsAJobWithASlashInItsId() throws Exception {
@@ -243,7 +241,7 @@ public final class JavaSdkCalls implements AutoCloseable {
         deployment(completed(jobs.register(job("replaced", 1, 1))), "successful");
         String old = jobs.allocations("replaced").getValue().get(0).getId();
         String evaluation = client.getAllocationsApi().stop(old).getValue().getEvalId();
-        client.getEvaluationsApi().pollForCompletion(evaluation, patience());
+        client.getEvaluationsApi().pollForCompletion(evaluation, timeout());
         assertEquals(
                 1, client.getEvaluationsApi().allocations(evaluation).getValue().size());
         assertTrue(

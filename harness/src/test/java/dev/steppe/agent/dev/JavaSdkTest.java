@@ -99,9 +99,9 @@ final class JavaSdkTest {
     @TestFactory
     Stream<DynamicTest> answersTheJavaSdk() {
         return Arrays.stream(calls.getClass().getDeclaredMethods())
-                .filter(one ->
-                        Modifier.isPublic(one.getModifiers()) && !one.getName().equals("close"))
-                .map(one -> DynamicTest.dynamicTest(one.getName(), () -> call(one)));
+                .filter(method -> Modifier.isPublic(method.getModifiers())
+                        && !method.getName().equals("close"))
+                .map(method -> DynamicTest.dynamicTest(method.getName(), () -> call(method)));
     }
 
     private static void call(Method method) throws Throwable {

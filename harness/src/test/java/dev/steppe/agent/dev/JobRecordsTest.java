@@ -148,10 +148,10 @@ final class JobRecordsTest {
                 List.of("\"Count\": 2, \"Error\": true", "leave out Count"),
                 List.of("\"Count\": \"2\"", "a whole number"),
                 List.of("\"Message\": \"" + "x".repeat(5_000) + "\"", "are too long"));
-        for (List<String> one : refused) {
-            Reply reply = scale("strict", one.get(0));
+        for (List<String> list : refused) {
+            Reply reply = scale("strict", list.get(0));
             assertEquals(400, reply.status());
-            assertTrue(reply.text().contains(one.get(1)), reply.text());
+            assertTrue(reply.text().contains(list.get(1)), reply.text());
         }
         Reply group =
                 client.send("PUT", "/v1/job/strict/scale", "{\"Target\": {\"Group\": \"no\"}, \"Message\": \"a\"}");

@@ -112,7 +112,7 @@ final class NamespaceTest {
     }
 
     @Test
-    void answersAHeldReadOfNamespaces() throws Exception {
+    void answersABlockingQueryOfNamespaces() throws Exception {
         long index = client.get("/v1/namespaces").index();
         CompletableFuture<JsonNode> held = CompletableFuture.supplyAsync(() -> {
             try {

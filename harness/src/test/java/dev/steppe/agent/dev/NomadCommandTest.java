@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class NomadCommandTest {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     /** Exit code and arguments. A word with a dollar sign is looked up when the command runs. */
     private static final String ONE_REGION = """
@@ -312,7 +312,7 @@ final class NomadCommandTest {
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.environment().put("NOMAD_ADDR", address);
         Process process = builder.start();
-        boolean hasEnded = process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        boolean hasEnded = process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         process.destroyForcibly();
         assertTrue(hasEnded, () -> String.join(" ", words) + " does not end");
         return process.exitValue() + "\n" + Files.readString(output, StandardCharsets.UTF_8);

@@ -5,21 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Compares answers with the schemas of the API's own description. Stricter than the standard: a member that the schema
- * does not name is a breach, unless it allows others.
+ * Compares answers with the schemas of the API's own description. Stricter than the standard: a field that the schema
+ * does not name is a violation, unless it allows others.
  */
 final class SchemaCheck {
     private static final String REFERENCE = "#/components/schemas/";
 
     private final JsonNode schemas;
-    private final List<String> breaches = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
 
     SchemaCheck(JsonNode document) {
         schemas = document.path("components").path("schemas");
     }
 
-    List<String> breaches() {
-        return List.copyOf(breaches);
+    List<String> violations() {
+        return List.copyOf(violations);
     }
 
     void check(String at, JsonNode value, JsonNode schema) {
@@ -28,16 +28,16 @@ final class SchemaCheck {
             if (schemas.has(name)) {
                 check(at, value, schemas.get(name));
             } else {
-                breaches.add(at + ": there is no schema " + name);
+                violations.add(at + ": there is no schema " + name);
             }
         } else if (value.isNull()) {
             if (!schema.path("nullable").asBoolean() && !schema.isEmpty()) {
-                breaches.add(at + " is null");
+                violations.add(at + " is null");
             }
         } else if (schema.has("allOf")) {
-            schema.get("allOf").forEach(one -> check(at, value, one));
+            schema.get("allOf").forEach(part -> check(at, value, part));
         } else if (!isOf(schema.path("type").asText(), value)) {
-            breaches.add(at + " is " + value.getNodeType() + ", not "
+            violations.add(at + " is " + value.getNodeType() + ", not "
                     + schema.path("type").asText());
         } else if (value.isArray()) {
             for (int i = 0; i < value.size(); i++) {
@@ -50,19 +50,19 @@ final class SchemaCheck {
 
     private void object(String at, JsonNode value, JsonNode schema) {
         JsonNode others = schema.path("additionalProperties");
-        value.properties().forEach(member -> {
-            JsonNode own = schema.path("properties").path(member.getKey());
+        value.properties().forEach(field -> {
+            JsonNode own = schema.path("properties").path(field.getKey());
             if (!own.isMissingNode()) {
-                check(at + "." + member.getKey(), member.getValue(), own);
+                check(at + "." + field.getKey(), field.getValue(), own);
             } else if (others.isObject()) {
-                check(at + "." + member.getKey(), member.getValue(), others);
+                check(at + "." + field.getKey(), field.getValue(), others);
             } else if (!others.asBoolean()) {
-                breaches.add(at + "." + member.getKey() + " is not described");
+                violations.add(at + "." + field.getKey() + " is not described");
             }
         });
         for (JsonNode name : schema.path("required")) {
             if (!value.hasNonNull(name.asText())) {
-                breaches.add(at + "." + name.asText() + " is missing");
+                violations.add(at + "." + name.asText() + " is missing");
             }
         }
     }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Variables of a development agent, asked over HTTP. */
+/** Variables of a development agent, called over HTTP. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class VariableTest {
     private static final String SECRET = "hunter2-planted-7f3a";
@@ -217,7 +217,7 @@ final class VariableTest {
     }
 
     @Test
-    void aHeldReadEndsWhenItsVariableChanges() throws Exception {
+    void aBlockingQueryEndsWhenItsVariableChanges() throws Exception {
         Reply seen = client.get("/v1/var/held");
         assertEquals(404, seen.status());
         CompletableFuture<Reply> held = CompletableFuture.supplyAsync(() -> {
@@ -249,10 +249,10 @@ final class VariableTest {
                 List.of("/v1/var/a", "{\"Items\": " + SECRET + "}", "must be a JSON object"),
                 List.of("/v1/var/a", "{\"Path\": \"b\", \"Items\": {\"a\": \"" + SECRET + "\"}}", "another one"),
                 List.of("/v1/var/a", items("a", big), "have 65537 bytes; 65536 are possible"));
-        for (List<String> one : refused) {
-            Reply reply = client.send("PUT", one.get(0), one.get(1));
-            assertEquals(400, reply.status(), one.get(0) + ": " + reply.text());
-            assertTrue(reply.text().contains(one.get(2)), reply.text());
+        for (List<String> list : refused) {
+            Reply reply = client.send("PUT", list.get(0), list.get(1));
+            assertEquals(400, reply.status(), list.get(0) + ": " + reply.text());
+            assertTrue(reply.text().contains(list.get(2)), reply.text());
             assertFalse(reply.text().contains(SECRET), reply.text());
         }
         assertEquals(

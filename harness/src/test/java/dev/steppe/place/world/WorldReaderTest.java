@@ -36,7 +36,7 @@ final class WorldReaderTest {
     private static final long NOW_MS = 1_780_315_200_000L; // 2026-06-01T12:00:00Z
 
     @Test
-    void readsEveryMemberOfANode() throws Exception {
+    void readsEveryFieldOfANode() throws Exception {
         World world = whole();
         assertEquals(NOW_MS, world.nowMs());
         assertEquals(900, world.snapshotIndex());
@@ -60,7 +60,7 @@ final class WorldReaderTest {
         assertEquals(
                 List.of("10.0.0.1", "192.168.0.1"),
                 node.equipment().networks().stream()
-                        .flatMap(one -> one.addresses().stream())
+                        .flatMap(network -> network.addresses().stream())
                         .map(NodeNetwork.Address::address)
                         .toList());
         assertEquals(
@@ -76,24 +76,24 @@ final class WorldReaderTest {
     }
 
     @Test
-    void readsEveryMemberOfAnAllocation() throws Exception {
+    void readsEveryFieldOfAnAllocation() throws Exception {
         World world = whole();
-        Allocation one = world.allocations().get(0);
-        assertEquals("a0", world.ids().text(one.id()));
-        assertEquals(new Allocation.Slot(world.evaluation().job(), "api", 3), one.slot());
-        assertEquals(new Allocation.Origin(10, 1, 2, true), one.origin());
-        assertEquals(new Resources(7_200, 300, 150), one.resources());
+        Allocation allocation = world.allocations().get(0);
+        assertEquals("a0", world.ids().text(allocation.id()));
+        assertEquals(new Allocation.Slot(world.evaluation().job(), "api", 3), allocation.slot());
+        assertEquals(new Allocation.Origin(10, 1, 2, true), allocation.origin());
+        assertEquals(new Resources(7_200, 300, 150), allocation.resources());
         assertEquals(
                 new Held(
                         List.of(new Held.Port("http", 8080, 80, "10.0.0.1", false)),
                         List.of(1, 2),
                         List.of(new Held.Device("main", "nvidia/gpu/a100", List.of("g0"), 0)),
                         500),
-                one.held());
-        assertEquals(Allocation.Health.UNHEALTHY, one.status().health());
-        assertEquals(ClientStatus.FAILED, one.status().client());
-        assertEquals(700_000, one.score());
-        History history = one.history();
+                allocation.held());
+        assertEquals(Allocation.Health.UNHEALTHY, allocation.status().health());
+        assertEquals(ClientStatus.FAILED, allocation.status().client());
+        assertEquals(700_000, allocation.score());
+        History history = allocation.history();
         assertEquals(world.allocations().get(1).id(), history.next());
         assertTrue(history.transition().reschedule());
         assertEquals(world.evaluation().id(), history.followUpEvalId());
@@ -119,7 +119,7 @@ final class WorldReaderTest {
         assertEquals(
                 List.of("old", "new"),
                 world.deployments().stream()
-                        .map(one -> world.ids().deploymentText(one.id()))
+                        .map(deployment -> world.ids().deploymentText(deployment.id()))
                         .toList());
         Deployment.GroupState group = world.deployments().get(1).groups().get(0);
         assertEquals(
@@ -169,9 +169,9 @@ final class WorldReaderTest {
             {"Now": 1, "Nodes": [{"ID": "n", "Status": "up"}]} | Nodes[0].Status is up; write ready, down, initializing or disconnected (line 1, column 44)
             {"Now": 1} | Evaluation is missing; say which question to answer (line 1, column 1)
             """)
-    void refusesWithOneSentence(String document, String sentence) {
+    void refusesWithOneMessage(String document, String message) {
         WorldReader.Refused refused = assertThrows(WorldReader.Refused.class, () -> WorldReader.read(bytes(document)));
-        assertEquals(sentence, refused.getMessage());
+        assertEquals(message, refused.getMessage());
     }
 
     private static World whole() throws IOException, WorldReader.Refused {

@@ -56,9 +56,9 @@ final class TableReaderTest {
         return read(text.getBytes(StandardCharsets.UTF_8), (char) 0);
     }
 
-    private void assertRefused(String sentence, String text) {
+    private void assertRefused(String message, String text) {
         OperatingFault fault = assertThrows(OperatingFault.class, () -> read(text));
-        assertEquals(directory.resolve("t.csv") + sentence, fault.getMessage());
+        assertEquals(directory.resolve("t.csv") + message, fault.getMessage());
     }
 
     @ParameterizedTest

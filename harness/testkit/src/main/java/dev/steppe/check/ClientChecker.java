@@ -9,9 +9,9 @@ import org.agrona.collections.LongHashSet;
  * Checks the rules for clients (C1 to C4) and for the state (H1, H2) in {@code engine/docs/internals/checks.md}.
  *
  * <p>Clients append to a single list, each command with a unique id, and the state's hash after a command identifies
- * the whole list up to it. Therefore one comparison per answer shows whether the answer belongs to the common history.
- * An answer must also be no older than {@link #floor}, the highest index reported to any client when the request was
- * sent. This technique is known from append-only registers (ScyllaDB).
+ * the whole list up to it. Therefore one comparison per response shows whether the response belongs to the common
+ * history. A response must also be no older than {@link #floor}, the highest index reported to any client when the
+ * request was sent. This technique is known from append-only registers (ScyllaDB).
  */
 public final class ClientChecker {
     private static final int ENTRY_COUNT = 1 << 9;
@@ -35,7 +35,7 @@ public final class ClientChecker {
         mayReadStale = true;
     }
 
-    /** The lowest index that the answer to a request sent now must contain. */
+    /** The lowest index that the response to a request sent now must contain. */
     public long floor() {
         return toldIndex;
     }

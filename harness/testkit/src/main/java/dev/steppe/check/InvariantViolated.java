@@ -10,7 +10,7 @@ public final class InvariantViolated extends RuntimeException {
      * A violation.
      *
      * @param invariant ID of the rule
-     * @param detail one sentence with the numbers
+     * @param detail a message with the numbers
      */
     public InvariantViolated(String invariant, String detail) {
         super(detail);
@@ -22,7 +22,7 @@ public final class InvariantViolated extends RuntimeException {
         return invariant;
     }
 
-    /** One sentence with the numbers. */
+    /** A message with the numbers. */
     public String detail() {
         return String.valueOf(getMessage());
     }

@@ -124,8 +124,8 @@ public final class RaftChecker {
      * majority without it.
      */
     public boolean isRedundant(int memberId) {
-        MemberHistory one = member(memberId);
-        long index = one.forcedIndex();
+        MemberHistory history = member(memberId);
+        long index = history.forcedIndex();
         if (index > commits.committedIndex()) {
             return false;
         }

@@ -48,7 +48,7 @@ public record Swarm(
      * What clients do.
      *
      * @param clientCount number of clients; each has one command or read in flight
-     * @param gapNs mean time between an answer and the next request
+     * @param gapNs mean time between a response and the next request
      * @param payloadMaxBytes longest command
      * @param readPermille share of reads
      * @param sessionPermille share of clients with sessions

@@ -10,18 +10,18 @@ import dev.steppe.raft.api.SessionListener;
 import dev.steppe.raft.api.SessionOpening;
 
 /**
- * A request from a client to a member; passes the answer to the checkers. It is answered at most once: never if the
+ * A request from a client to a member; passes the response to the checkers. It is answered at most once: never if the
  * member dies, and possibly long after the client has given up.
  */
 abstract sealed class ClientRequest {
-    private final Asker asker;
-    private final SimMember asked;
+    private final Requester requester;
+    private final SimMember target;
     private final long floor;
     private boolean isAnswered;
     private boolean isOver;
 
     /** The client that sent the request. */
-    interface Asker {
+    interface Requester {
         ClientChecker checker();
 
         Coverage coverage();
@@ -30,9 +30,9 @@ abstract sealed class ClientRequest {
         void goOn(ClientRequest clientRequest);
     }
 
-    private ClientRequest(Asker asker, SimMember asked, long floor) {
-        this.asker = asker;
-        this.asked = asked;
+    private ClientRequest(Requester requester, SimMember target, long floor) {
+        this.requester = requester;
+        this.target = target;
         this.floor = floor;
     }
 
@@ -43,12 +43,12 @@ abstract sealed class ClientRequest {
         return wasWaiting;
     }
 
-    SimMember asked() {
-        return asked;
+    SimMember target() {
+        return target;
     }
 
     ClientChecker checker() {
-        return asker.checker();
+        return requester.checker();
     }
 
     long floor() {
@@ -57,7 +57,7 @@ abstract sealed class ClientRequest {
 
     void answered(CoverageMark mark) {
         if (mark != CoverageMark.COMMAND_ACKNOWLEDGED && mark != CoverageMark.READ_ANSWERED) {
-            asker.coverage().met(mark); // The checker counts these two.
+            requester.coverage().met(mark); // The checker counts these two.
         }
         if (isAnswered) {
             throw new InvariantViolated("C3", "a client was answered twice: " + this);
@@ -66,18 +66,18 @@ abstract sealed class ClientRequest {
     }
 
     void noteTransfer() {
-        if (asked.isUp() && asked.node().inspection().core().transferTargetId() != 0) {
-            asker.coverage().met(CoverageMark.TRANSFER_HELD_OFF);
+        if (target.isUp() && target.node().inspection().core().transferTargetId() != 0) {
+            requester.coverage().met(CoverageMark.TRANSFER_HELD_OFF);
         }
     }
 
     void goOn() {
-        if (asked.wasFull && isAnswered) {
-            asked.wasFull = false;
-            asker.coverage().met(CoverageMark.DISK_FULL_RESUMED);
+        if (target.wasFull && isAnswered) {
+            target.wasFull = false;
+            requester.coverage().met(CoverageMark.DISK_FULL_RESUMED);
         }
         if (giveUp()) {
-            asker.goOn(this);
+            requester.goOn(this);
         }
     }
 
@@ -85,8 +85,8 @@ abstract sealed class ClientRequest {
     static final class Command extends ClientRequest implements ProposalListener<Long> {
         private final long id;
 
-        Command(Asker asker, SimMember asked, long id) {
-            super(asker, asked, asker.checker().floor());
+        Command(Requester requester, SimMember target, long id) {
+            super(requester, target, requester.checker().floor());
             this.id = id;
         }
 
@@ -122,8 +122,8 @@ abstract sealed class ClientRequest {
         private final Session session;
         private final long id;
 
-        Attempt(Asker asker, SimMember asked, Session session) {
-            super(asker, asked, session.floor);
+        Attempt(Requester requester, SimMember target, Session session) {
+            super(requester, target, session.floor);
             this.session = session;
             id = session.commandId;
         }
@@ -176,8 +176,8 @@ abstract sealed class ClientRequest {
     static final class Opening extends ClientRequest implements SessionOpening {
         private final Session session;
 
-        Opening(Asker asker, SimMember asked, Session session) {
-            super(asker, asked, 0);
+        Opening(Requester requester, SimMember target, Session session) {
+            super(requester, target, 0);
             this.session = session;
         }
 
@@ -203,15 +203,15 @@ abstract sealed class ClientRequest {
 
     /** A linearizable read. */
     static final class Read extends ClientRequest implements ReadListener {
-        Read(Asker asker, SimMember asked) {
-            super(asker, asked, asker.checker().floor());
+        Read(Requester requester, SimMember target) {
+            super(requester, target, requester.checker().floor());
         }
 
         @Override
         public void onReadable(long appliedIndex) {
             answered(CoverageMark.READ_ANSWERED);
-            AppendListMachine machine = asked().machine();
-            checker().read(asked().id, machine.lastIndex(), machine.stateHash(), floor());
+            AppendListMachine machine = target().machine();
+            checker().read(target().id, machine.lastIndex(), machine.stateHash(), floor());
             goOn();
         }
 
@@ -223,7 +223,7 @@ abstract sealed class ClientRequest {
 
         @Override
         public String toString() {
-            return "read at member " + asked().id;
+            return "read at member " + target().id;
         }
     }
 

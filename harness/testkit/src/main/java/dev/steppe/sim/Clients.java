@@ -13,13 +13,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulated clients. Each has one request in flight to a member that considers itself leader; after the answer or a
+ * Simulated clients. Each has one request in flight to a member that considers itself leader; after the response or a
  * time-out it sends the next. Some have sessions and repeat a command until its outcome is known. The others sometimes
  * send a burst of commands, so that a leader about to be deposed has some pending.
  */
 final class Clients {
-    private static final long PATIENCE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long PATIENCE_MAX_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long TIMEOUT_MIN_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long TIMEOUT_MAX_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(30);
     private static final int VOLLEY_COUNT = 12;
 
@@ -33,7 +33,7 @@ final class Clients {
     private boolean isOver;
     private int startCount;
 
-    private final class Client implements ClientRequest.Asker {
+    private final class Client implements ClientRequest.Requester {
         private final ClientRequest.@Nullable Session session;
         /** The {@link #start} that created this client; clients of earlier starts stop. */
         private final int startNumber;
@@ -55,74 +55,74 @@ final class Clients {
 
         @Override
         public void goOn(ClientRequest clientRequest) {
-            askIn(1 + random.entropy().nextBelow(2 * load.gapNs()));
+            requestIn(1 + random.entropy().nextBelow(2 * load.gapNs()));
         }
 
-        private void askIn(long waitNs) {
-            world.events.at(world.nowNs() + waitNs, this::ask);
+        private void requestIn(long waitNs) {
+            world.events.at(world.nowNs() + waitNs, this::request);
         }
 
-        private void ask() {
+        private void request() {
             if (isOver || startNumber != startCount) {
                 return;
             }
-            SimMember asked = target();
-            if (asked == null) {
-                askIn(RETRY_NS + random.entropy().nextBelow(RETRY_NS));
+            SimMember target = target();
+            if (target == null) {
+                requestIn(RETRY_NS + random.entropy().nextBelow(RETRY_NS));
                 return;
             }
             ProposeVerdict verdict;
             ClientRequest clientRequest;
             if (random.hits(load.readPermille())) {
-                ClientRequest.Read read = new ClientRequest.Read(this, asked);
+                ClientRequest.Read read = new ClientRequest.Read(this, target);
                 clientRequest = read;
-                verdict = asked.node().read(read);
+                verdict = target.node().read(read);
             } else if (session == null) {
                 for (int i = random.hits(100) ? random.below(VOLLEY_COUNT) : 0; i > 0; i--) {
-                    ClientRequest.Command one = new ClientRequest.Command(this, asked, nextCommandId++);
-                    one.giveUp();
-                    propose(asked, one, nextCommandId - 1);
+                    ClientRequest.Command command = new ClientRequest.Command(this, target, nextCommandId++);
+                    command.giveUp();
+                    propose(target, command, nextCommandId - 1);
                 }
-                ClientRequest.Command last = new ClientRequest.Command(this, asked, nextCommandId++);
+                ClientRequest.Command last = new ClientRequest.Command(this, target, nextCommandId++);
                 clientRequest = last;
-                verdict = propose(asked, last, nextCommandId - 1);
+                verdict = propose(target, last, nextCommandId - 1);
             } else if (session.id() == 0) {
-                ClientRequest.Opening opening = new ClientRequest.Opening(this, asked, session);
+                ClientRequest.Opening opening = new ClientRequest.Opening(this, target, session);
                 clientRequest = opening;
-                verdict = asked.node().openSession(opening);
+                verdict = target.node().openSession(opening);
             } else {
-                ClientRequest.Attempt attempt = nextAttempt(asked, session);
+                ClientRequest.Attempt attempt = nextAttempt(target, session);
                 clientRequest = attempt;
-                verdict = propose(asked, session, attempt);
+                verdict = propose(target, session, attempt);
             }
-            asked.wakeConsensus(world.nowNs());
-            await(asked, clientRequest, verdict);
+            target.wakeConsensus(world.nowNs());
+            await(target, clientRequest, verdict);
         }
 
-        private ClientRequest.Attempt nextAttempt(SimMember asked, ClientRequest.Session mine) {
+        private ClientRequest.Attempt nextAttempt(SimMember target, ClientRequest.Session mine) {
             if (mine.isUndecided()) {
                 world.coverage.met(CoverageMark.COMMAND_REPEATED);
             } else {
                 mine.begin(nextCommandId++, world.clientChecker.floor());
             }
-            return new ClientRequest.Attempt(this, asked, mine);
+            return new ClientRequest.Attempt(this, target, mine);
         }
 
-        private void await(SimMember asked, ClientRequest clientRequest, ProposeVerdict verdict) {
+        private void await(SimMember target, ClientRequest clientRequest, ProposeVerdict verdict) {
             if (verdict == ProposeVerdict.ACCEPTED) {
-                long patienceNs = PATIENCE_MIN_NS + random.entropy().nextBelow(PATIENCE_MAX_NS);
-                world.events.at(world.nowNs() + patienceNs, () -> {
+                long timeoutNs = TIMEOUT_MIN_NS + random.entropy().nextBelow(TIMEOUT_MAX_NS);
+                world.events.at(world.nowNs() + timeoutNs, () -> {
                     if (clientRequest.giveUp()) {
-                        ask();
+                        request();
                     }
                 });
                 return;
             }
             if (verdict == ProposeVerdict.BACK_PRESSURED) {
                 world.coverage.met(CoverageMark.COMMAND_REFUSED);
-                asked.wasFull = true;
+                target.wasFull = true;
             }
-            askIn(RETRY_NS + random.entropy().nextBelow(RETRY_NS));
+            requestIn(RETRY_NS + random.entropy().nextBelow(RETRY_NS));
         }
     }
 
@@ -150,7 +150,7 @@ final class Clients {
         startCount++;
         for (int i = 0; i < load.clientCount(); i++) {
             Client client = new Client(random.hits(sessionPermille) ? new ClientRequest.Session() : null);
-            client.askIn(1 + random.entropy().nextBelow(2 * load.gapNs()));
+            client.requestIn(1 + random.entropy().nextBelow(2 * load.gapNs()));
         }
     }
 
@@ -178,8 +178,8 @@ final class Clients {
         return able.isEmpty() || !random.hits(100) ? null : random.of(able);
     }
 
-    private ProposeVerdict propose(SimMember asked, ClientRequest.Command command, long id) {
-        ProposeVerdict verdict = asked.node()
+    private ProposeVerdict propose(SimMember target, ClientRequest.Command command, long id) {
+        ProposeVerdict verdict = target.node()
                 .propose(payload, 0, fill(id, world.settings.limits().isLong(id)), command);
         if (verdict != ProposeVerdict.ACCEPTED) {
             world.clientChecker.lost(id);
@@ -187,16 +187,16 @@ final class Clients {
         return verdict;
     }
 
-    private ProposeVerdict propose(SimMember asked, ClientRequest.Session session, ClientRequest.Attempt attempt) {
+    private ProposeVerdict propose(SimMember target, ClientRequest.Session session, ClientRequest.Attempt attempt) {
         // The command is repeated until its outcome is known, so its length must be within the limits of every server.
         int length = fill(session.commandId(), false);
-        return asked.node().propose(session.id(), session.sequence(), payload, 0, length, attempt);
+        return target.node().propose(session.id(), session.sequence(), payload, 0, length, attempt);
     }
 
     /** Writes the command. Its length and content follow from its id, so that a repetition is identical. */
     private int fill(long id, boolean isLong) {
-        int usualBytes = Long.BYTES + (int) Long.remainderUnsigned(id * 0x9E3779B97F4A7C15L, payloadMaxBytes - 7L);
-        int length = isLong ? RandomLimits.LONG_FACTOR * usualBytes : usualBytes;
+        int defaultBytes = Long.BYTES + (int) Long.remainderUnsigned(id * 0x9E3779B97F4A7C15L, payloadMaxBytes - 7L);
+        int length = isLong ? RandomLimits.LONG_FACTOR * defaultBytes : defaultBytes;
         payload.putLong(0, id);
         payload.setMemory(Long.BYTES, length - Long.BYTES, (byte) id);
         return length;

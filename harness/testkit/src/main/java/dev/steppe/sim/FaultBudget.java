@@ -16,9 +16,9 @@ final class FaultBudget {
     private final List<Request> requests = new ArrayList<>();
 
     /** A membership that was requested from a member, which may still append it. */
-    private record Request(SimMember asked, Object life, Membership next) {
+    private record Request(SimMember target, Object life, Membership next) {
         boolean isOver() {
-            return !asked.isUp() || asked.node() != life;
+            return !target.isUp() || target.node() != life;
         }
     }
 
@@ -49,19 +49,19 @@ final class FaultBudget {
     }
 
     /** A membership was requested from a running member. */
-    void requested(SimMember asked, Membership next) {
-        requests.add(new Request(asked, asked.node(), next));
+    void requested(SimMember target, Membership next) {
+        requests.add(new Request(target, target.node(), next));
     }
 
     /** The request to a member was answered, or its membership is in the log. */
-    void decided(SimMember asked) {
-        requests.removeIf(request -> request.asked == asked);
+    void decided(SimMember target) {
+        requests.removeIf(request -> request.target == target);
     }
 
     /** Whether a request to the member is unanswered. */
-    boolean isAsked(SimMember member) {
+    boolean isRequested(SimMember member) {
         requests.removeIf(Request::isOver);
-        return requests.stream().anyMatch(request -> request.asked == member);
+        return requests.stream().anyMatch(request -> request.target == member);
     }
 
     /** Whether the data that this machine has forced under its id is intact. */

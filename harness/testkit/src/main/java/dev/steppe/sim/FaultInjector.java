@@ -221,7 +221,8 @@ final class FaultInjector {
     private void wipe(SimMember member) {
         if (world.faultBudget.mayWipe(member)) {
             world.wipe(member);
-            member.isLost = world.faultBudget.inPlay().stream().anyMatch(one -> one.ordinalOf(member.id) >= 0);
+            member.isLost =
+                    world.faultBudget.inPlay().stream().anyMatch(membership -> membership.ordinalOf(member.id) >= 0);
             reopen(member);
         }
     }
@@ -266,9 +267,9 @@ final class FaultInjector {
         if (count < 2) {
             return null;
         }
-        int one = random.below(count);
-        int other = (one + 1 + random.below(count - 1)) % count;
-        return new int[] {one + 1, other + 1};
+        int first = random.below(count);
+        int second = (first + 1 + random.below(count - 1)) % count;
+        return new int[] {first + 1, second + 1};
     }
 
     /**

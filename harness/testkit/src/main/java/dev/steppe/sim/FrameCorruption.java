@@ -43,7 +43,7 @@ final class FrameCorruption {
         }
 
         @Override
-        public void onBadFrame(String sentence) {
+        public void onBadFrame(String message) {
             isRefused = true;
         }
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * run fails with the state of every member.
  */
 final class LivenessPhase {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long HEALTHY_DELAY_NS = 200_000;
 
     private final RaftWorld world;
@@ -41,13 +41,13 @@ final class LivenessPhase {
         clients.reach(core);
         clients.startWithoutSessions();
         long acknowledged = world.clientChecker.acknowledgedCount();
-        long endNs = world.nowNs() + PATIENCE_NS;
+        long endNs = world.nowNs() + TIMEOUT_NS;
         world.run(endNs, () -> world.clientChecker.acknowledgedCount() > acknowledged + 2);
         if (world.clientChecker.acknowledgedCount() <= acknowledged + 2) {
             throw new InvariantViolated("LIVENESS", "the healed majority commits nothing: " + describe(core));
         }
         clients.stop();
-        world.run(world.nowNs() + PATIENCE_NS, () -> isAtRest(core));
+        world.run(world.nowNs() + TIMEOUT_NS, () -> isAtRest(core));
         if (!isAtRest(core)) {
             throw new InvariantViolated("LIVENESS", "the healed majority does not come to rest: " + describe(core));
         }
@@ -77,7 +77,7 @@ final class LivenessPhase {
     }
 
     private boolean isVoter(SimMember member) {
-        return world.faultBudget.inPlay().stream().anyMatch(one -> one.isVoter(member.id));
+        return world.faultBudget.inPlay().stream().anyMatch(membership -> membership.isVoter(member.id));
     }
 
     /** Whether a member outside the intact majority may be healed as well. */
@@ -92,9 +92,9 @@ final class LivenessPhase {
             world.kill(member);
             return;
         }
-        for (SimMember one : core) {
-            world.cut(member.id - 1, one.id - 1, true);
-            world.cut(one.id - 1, member.id - 1, true);
+        for (SimMember simMember : core) {
+            world.cut(member.id - 1, simMember.id - 1, true);
+            world.cut(simMember.id - 1, member.id - 1, true);
         }
     }
 

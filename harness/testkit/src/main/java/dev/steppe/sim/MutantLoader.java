@@ -39,7 +39,7 @@ public final class MutantLoader extends ClassLoader implements AutoCloseable {
      * Opens the mutant {@code mutantId} of {@code jarPath}. The mutants of rollouts, {@code RM1} and so on, are also
      * found by their released IDs, {@code C1} and so on.
      *
-     * @throws NoSuchMutant with a sentence, if the jar or the mutant does not exist
+     * @throws NoSuchMutant with a message, if the jar or the mutant does not exist
      */
     public static MutantLoader open(Path jarPath, String mutantId) throws NoSuchMutant, IOException {
         if (!Files.isReadable(jarPath)) {
@@ -96,8 +96,8 @@ public final class MutantLoader extends ClassLoader implements AutoCloseable {
     public static final class NoSuchMutant extends Exception {
         private static final long serialVersionUID = 1L;
 
-        NoSuchMutant(String sentence) {
-            super(sentence);
+        NoSuchMutant(String message) {
+            super(message);
         }
     }
 

@@ -37,10 +37,10 @@ final class Operator {
     /** Schedules the first request; each request schedules the next. */
     void start() {
         world.events.at(world.nowNs() + 1 + random.entropy().nextBelow(2 * operation.requestGapNs()), () -> {
-            SimMember asked = target();
-            if (asked != null) {
-                request(asked);
-                asked.wakeConsensus(world.nowNs());
+            SimMember target = target();
+            if (target != null) {
+                request(target);
+                target.wakeConsensus(world.nowNs());
             }
             start();
         });
@@ -48,7 +48,7 @@ final class Operator {
 
     private @Nullable SimMember target() {
         List<SimMember> able = world.running().stream()
-                .filter(member -> !world.faultBudget.isAsked(member))
+                .filter(member -> !world.faultBudget.isRequested(member))
                 .toList();
         List<SimMember> leading = able.stream()
                 .filter(member -> member.node().status().role() == Role.LEADER)
@@ -59,35 +59,35 @@ final class Operator {
         return able.isEmpty() || !random.hits(50) ? null : random.of(able);
     }
 
-    private void request(SimMember asked) {
-        Membership now = asked.membership();
+    private void request(SimMember target) {
+        Membership now = target.membership();
         if (now == null) {
             return;
         }
         if (random.hits(operation.transferPermille())) {
-            transfer(asked, now);
+            transfer(target, now);
             return;
         }
         MembershipChange change = draw(now);
         Membership next = change == null ? null : next(now, change);
         if (change != null && next != null && world.faultBudget.mayBecome(next)) {
-            world.tell(asked, "is asked for " + change);
-            world.faultBudget.requested(asked, next);
-            if (asked.node().changeMembership(change, new Change(asked, change, next)) != ProposeVerdict.ACCEPTED) {
-                world.faultBudget.decided(asked);
+            world.tell(target, "is asked for " + change);
+            world.faultBudget.requested(target, next);
+            if (target.node().changeMembership(change, new Change(target, change, next)) != ProposeVerdict.ACCEPTED) {
+                world.faultBudget.decided(target);
             }
         }
     }
 
-    private void transfer(SimMember asked, Membership now) {
+    private void transfer(SimMember requested, Membership now) {
         int targetId = random.hits(300)
                 ? 0
                 : now.voters().get(random.below(now.voterCount())).memberId();
-        world.tell(asked, "is asked to hand over to " + targetId);
-        ProposeVerdict verdict = asked.node().transferLeadership(targetId, new Transfer());
+        world.tell(requested, "is asked to hand over to " + targetId);
+        ProposeVerdict verdict = requested.node().transferLeadership(targetId, new Transfer());
         if (verdict == ProposeVerdict.ACCEPTED && targetId != 0 && random.hits(150)) {
             SimMember target = world.member(targetId);
-            if (target != asked && target.isUp()) {
+            if (target != requested && target.isUp()) {
                 world.coverage.met(CoverageMark.TRANSFER_TARGET_DIED);
                 world.kill(target);
                 world.reopenLater(target);
@@ -125,7 +125,8 @@ final class Operator {
     private @Nullable MembershipChange newcomer(Membership now) {
         List<SimMember> outside = world.members.stream()
                 .filter(member -> now.ordinalOf(member.id) < 0)
-                .filter(member -> world.faultBudget.inPlay().stream().allMatch(one -> one.ordinalOf(member.id) < 0))
+                .filter(member ->
+                        world.faultBudget.inPlay().stream().allMatch(membership -> membership.ordinalOf(member.id) < 0))
                 .toList();
         if (outside.isEmpty()) {
             return null;
@@ -170,12 +171,12 @@ final class Operator {
 
     /** Waits for the outcome of a membership change. */
     private final class Change implements ChangeListener {
-        private final SimMember asked;
+        private final SimMember recipient;
         private final MembershipChange change;
         private final Membership next;
 
-        Change(SimMember asked, MembershipChange change, Membership next) {
-            this.asked = asked;
+        Change(SimMember target, MembershipChange change, Membership next) {
+            this.recipient = target;
             this.change = change;
             this.next = next;
         }
@@ -202,7 +203,7 @@ final class Operator {
         }
 
         private void noteLeader(int memberId) {
-            world.coverage.met(CoverageMark.LEADER_REMOVED, memberId == asked.id ? 1 : 0);
+            world.coverage.met(CoverageMark.LEADER_REMOVED, memberId == recipient.id ? 1 : 0);
         }
 
         @Override
@@ -218,8 +219,8 @@ final class Operator {
         }
 
         private void end(String what) {
-            world.tell(asked, what);
-            world.faultBudget.decided(asked);
+            world.tell(recipient, what);
+            world.faultBudget.decided(recipient);
         }
     }
 

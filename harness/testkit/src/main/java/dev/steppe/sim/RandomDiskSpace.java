@@ -48,7 +48,7 @@ final class RandomDiskSpace {
 
     /** The size of a snapshot; without snapshots a log could never free space. */
     int imageBytes(Swarm swarm) {
-        int usualBytes = swarm.compaction().imageBytes();
-        return isSmall && usualBytes == 0 ? IMAGE_BYTES : usualBytes;
+        int defaultBytes = swarm.compaction().imageBytes();
+        return isSmall && defaultBytes == 0 ? IMAGE_BYTES : defaultBytes;
     }
 }

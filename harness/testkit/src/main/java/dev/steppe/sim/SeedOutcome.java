@@ -31,7 +31,7 @@ public record SeedOutcome(
      * A broken rule.
      *
      * @param invariant ID of the rule in {@code engine/docs/internals/checks.md}
-     * @param detail one sentence with the numbers
+     * @param detail a message with the numbers
      * @param atEvent number of the event after which it was detected
      * @param steps a short run that breaks the same rule, one line for each step; empty if none was searched for
      */

@@ -40,7 +40,7 @@ public final class Simulation {
      *
      * @param safetyNs simulated duration of each seed's fault phase
      * @param lines receives a line for each event; null for none
-     * @param narrator receives a sentence for each failed seed
+     * @param narrator receives a message for each failed seed
      * @return the members of the {@code steppe/sim/v1} document from {@code firstSeed} on, in order
      */
     public static Map<String, Object> run(

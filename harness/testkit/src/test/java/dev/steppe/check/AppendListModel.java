@@ -3,8 +3,8 @@ package dev.steppe.check;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Append-only lists, one per key; each append has a unique id. The answer to a read or append contains the list's
- * length and a hash of the whole list, so a single answer reveals all earlier appends and their order.
+ * Append-only lists, one per key; each append has a unique id. The response to a read or append contains the list's
+ * length and a hash of the whole list, so a single response reveals all earlier appends and their order.
  */
 public final class AppendListModel implements SequentialModel<AppendListModel.Prefix, AppendListModel.Operation> {
     /** Every list is empty at first. */
@@ -29,13 +29,13 @@ public final class AppendListModel implements SequentialModel<AppendListModel.Pr
         /** The key of the list. */
         long key();
 
-        /** An append whose answer is unknown, or did not contain the list. */
+        /** An append whose response is unknown, or did not contain the list. */
         record Append(long key, long id) implements Operation {}
 
-        /** An append whose answer contained the list, which ends with {@code id}. */
+        /** An append whose response contained the list, which ends with {@code id}. */
         record Appended(long key, long id, Prefix seen) implements Operation {}
 
-        /** A read that returned this list. Leave out reads without an answer: they prove nothing. */
+        /** A read that returned this list. Leave out reads without a response: they prove nothing. */
         record Read(long key, Prefix seen) implements Operation {}
     }
 

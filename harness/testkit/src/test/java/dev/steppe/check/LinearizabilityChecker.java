@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Linearizability is local [1], so each key is searched separately. The search is depth-first [2]: it picks a call
  * that was invoked before the earliest remaining return, applies it to the model and continues from the resulting
  * state; if no call can be picked, it backtracks. A configuration, which is the set of picked calls and the state, is
- * entered only once [3]. Answered calls and their returns are in one linked list. Calls without an answer are in a
+ * entered only once [3]. Answered calls and their returns are in one linked list. Calls without a response are in a
  * second list, are tried last, and need not be picked at all.
  *
  * <p>If there is no such order, the latest return that the search could not pass ends the shortest prefix that has
@@ -73,8 +73,8 @@ public final class LinearizabilityChecker<S, O> {
         return open != null ? open : new Linearizable<>(stepCount);
     }
 
-    private static boolean isEarlier(NotLinearizable<?> one, NotLinearizable<?> other) {
-        return one.offending().returnedAt() < other.offending().returnedAt();
+    private static boolean isEarlier(NotLinearizable<?> left, NotLinearizable<?> right) {
+        return left.offending().returnedAt() < right.offending().returnedAt();
     }
 
     /** The search under one key. Calls are numbered in order of invocation. */
@@ -103,7 +103,7 @@ public final class LinearizabilityChecker<S, O> {
 
         LinearizabilityVerdict<O> run(long stepMaxCount) {
             int candidate = events.firstCandidate();
-            while (events.isAnswerLeft()) {
+            while (events.isResponseLeft()) {
                 if (candidate == NONE) {
                     blocked();
                     if (statesBefore.isEmpty()) {
@@ -197,7 +197,7 @@ public final class LinearizabilityChecker<S, O> {
 
     /**
      * The remaining history as linked lists. Node {@code i} is the invocation of call {@code i}, node {@code n + i} its
-     * return; 2n and 2n + 1 are the sentinels of the answered calls and of the calls without an answer.
+     * return; 2n and 2n + 1 are the sentinels of the answered calls and of the calls without a response.
      */
     private static final class EventLists {
         private final int callCount;
@@ -208,7 +208,7 @@ public final class LinearizabilityChecker<S, O> {
         private final BitSet openCalls = new BitSet();
         private final int[] liftedCalls;
         private int liftedCount;
-        private int answersLeftCount;
+        private int responsesLeftCount;
 
         EventLists(List<? extends Call<?>> calls) {
             callCount = calls.size();
@@ -225,7 +225,7 @@ public final class LinearizabilityChecker<S, O> {
             for (int i = 0; i < callCount; i++) {
                 nodes.add(i);
                 openCalls.set(i, calls.get(i).isOpen());
-                ranks[i] = isOpen(i) ? i - answersLeftCount : answersLeftCount++;
+                ranks[i] = isOpen(i) ? i - responsesLeftCount : responsesLeftCount++;
                 if (!isOpen(i)) {
                     nodes.add(callCount + i);
                 }
@@ -249,13 +249,13 @@ public final class LinearizabilityChecker<S, O> {
             return openCalls.get(call);
         }
 
-        /** The call's number among the answered calls, or among those without an answer, in order of invocation. */
+        /** The call's number among the answered calls, or among those without a response, in order of invocation. */
         int rank(int call) {
             return ranks[call];
         }
 
-        boolean isAnswerLeft() {
-            return answersLeftCount > 0;
+        boolean isResponseLeft() {
+            return responsesLeftCount > 0;
         }
 
         /** The call with the earliest remaining return. */
@@ -289,7 +289,7 @@ public final class LinearizabilityChecker<S, O> {
             remove(call);
             if (!isOpen(call)) {
                 remove(callCount + call);
-                answersLeftCount--;
+                responsesLeftCount--;
             }
         }
 
@@ -298,7 +298,7 @@ public final class LinearizabilityChecker<S, O> {
             int call = liftedCalls[--liftedCount];
             if (!isOpen(call)) {
                 insert(callCount + call);
-                answersLeftCount++;
+                responsesLeftCount++;
             }
             insert(call);
             return call;

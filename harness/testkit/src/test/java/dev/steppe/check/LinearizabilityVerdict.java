@@ -18,9 +18,9 @@ public sealed interface LinearizabilityVerdict<O> {
      * @param key the key with the violation
      * @param prefix the shortest prefix of that key's history without a valid order: the calls invoked before
      *     {@code offending} returned, in order of invocation. Those that returned later may take effect with their
-     *     answer, or not at all
+     *     response, or not at all
      * @param offending the call whose return ends the prefix; everything before that return can be explained
-     * @param explanation the violation in one sentence
+     * @param explanation the violation in a message
      */
     record NotLinearizable<O>(long key, List<Call<O>> prefix, Call<O> offending, String explanation)
             implements LinearizabilityVerdict<O> {

@@ -103,7 +103,7 @@ final class RandomHistoryTest {
         assertTrue(goodCount > HISTORY_COUNT / 10 && goodCount < HISTORY_COUNT * 9 / 10, "good " + goodCount);
     }
 
-    /** All times differ, so that there is a time between any two events. One call in five has no answer. */
+    /** All times differ, so that there is a time between any two events. One call in five has no response. */
     private static <O> List<Call<O>> history(SplittableRandom random, Function<SplittableRandom, O> operations) {
         List<Integer> times = new ArrayList<>();
         for (int i = 0; i < 2 * CALL_MAX_COUNT; i++) {
@@ -112,12 +112,13 @@ final class RandomHistoryTest {
         List<Call<O>> history = new ArrayList<>();
         int callCount = 2 + random.nextInt(CALL_MAX_COUNT - 1);
         for (int i = 0; i < callCount; i++) {
-            long one = times.get(2 * i);
-            long other = times.get(2 * i + 1);
+            long first = times.get(2 * i);
+            long second = times.get(2 * i + 1);
             // Half of the calls are short, so that their order matters.
-            long returnedAt = random.nextBoolean() ? Math.max(one, other) : Math.min(one, other) + 5;
+            long returnedAt = random.nextBoolean() ? Math.max(first, second) : Math.min(first, second) + 5;
             boolean isOpen = random.nextInt(5) == 0;
-            history.add(new Call<>(i, Math.min(one, other), isOpen ? Call.OPEN : returnedAt, operations.apply(random)));
+            history.add(
+                    new Call<>(i, Math.min(first, second), isOpen ? Call.OPEN : returnedAt, operations.apply(random)));
         }
         return history;
     }

@@ -15,7 +15,7 @@ public final class RegisterModel implements SequentialModel<Long, RegisterModel.
         /** Sets the register to {@code value}. */
         record Write(long key, long value) implements Operation {}
 
-        /** A read that returned {@code value}. Leave out reads without an answer: they prove nothing. */
+        /** A read that returned {@code value}. Leave out reads without a response: they prove nothing. */
         record Read(long key, long value) implements Operation {}
     }
 

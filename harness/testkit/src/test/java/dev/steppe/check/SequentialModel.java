@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Pure; states are immutable and compared by value.
  *
  * @param <S> the state under one key
- * @param <O> an operation with its answer, if the client got one
+ * @param <O> an operation with its response, if the client got one
  */
 public interface SequentialModel<S, O> {
     /** The initial state under every key. */
@@ -16,7 +16,7 @@ public interface SequentialModel<S, O> {
     /** The key that the operation accesses. Operations on different keys must be independent. */
     long key(O operation);
 
-    /** The state after the operation; null if the operation could not return its answer in {@code state}. */
+    /** The state after the operation; null if the operation could not return its response in {@code state}. */
     @Nullable
     S step(S state, O operation);
 
@@ -26,11 +26,11 @@ public interface SequentialModel<S, O> {
      *
      * @param clientId the client, for messages only
      * @param invokedAt time of the request, on any scale common to all calls
-     * @param returnedAt time of the answer, at least {@code invokedAt}; {@link #OPEN} if there was none, in which case
-     *     the operation may take effect at any time from {@code invokedAt} on, or never
+     * @param returnedAt time of the response, at least {@code invokedAt}; {@link #OPEN} if there was none, in which
+     *     case the operation may take effect at any time from {@code invokedAt} on, or never
      */
     record Call<O>(int clientId, long invokedAt, long returnedAt, O operation) {
-        /** The return time of a call without an answer. */
+        /** The return time of a call without a response. */
         static final long OPEN = Long.MAX_VALUE;
 
         /** Checks the order of the two times. */
@@ -40,12 +40,12 @@ public interface SequentialModel<S, O> {
             }
         }
 
-        /** A call without an answer. */
+        /** A call without a response. */
         public static <O> Call<O> open(int clientId, long invokedAt, O operation) {
             return new Call<>(clientId, invokedAt, OPEN, operation);
         }
 
-        /** Whether the call has no answer. */
+        /** Whether the call has no response. */
         public boolean isOpen() {
             return returnedAt == OPEN;
         }

@@ -55,18 +55,18 @@ class FaultProxyTest {
     @Test
     void passesDataAndCloseUnchangedByDefault() throws IOException {
         byte[] sent = bytes(1 << 20);
-        try (Socket one = dial();
-                Socket other = server.accept()) {
+        try (Socket first = dial();
+                Socket second = server.accept()) {
             Thread sender = new Thread(() -> {
                 try {
-                    one.getOutputStream().write(sent);
-                    one.shutdownOutput();
+                    first.getOutputStream().write(sent);
+                    first.shutdownOutput();
                 } catch (IOException e) {
                     throw new AssertionError(e);
                 }
             });
             sender.start();
-            assertArrayEquals(sent, other.getInputStream().readAllBytes());
+            assertArrayEquals(sent, second.getInputStream().readAllBytes());
         }
         assertEquals(1, proxy.acceptedCount());
     }
@@ -75,10 +75,10 @@ class FaultProxyTest {
     void flipsOneBitAtGivenInterval() throws IOException {
         proxy.plan(ordinal -> new Impairments(new Impairment(0, 0, 100, -1, End.CLOSE), Impairment.NONE));
         byte[] sent = bytes(100_000);
-        try (Socket one = dial();
-                Socket other = server.accept()) {
-            one.getOutputStream().write(sent);
-            byte[] heard = other.getInputStream().readNBytes(sent.length);
+        try (Socket first = dial();
+                Socket second = server.accept()) {
+            first.getOutputStream().write(sent);
+            byte[] heard = second.getInputStream().readNBytes(sent.length);
             int turnedCount = 0;
             for (int i = 0; i < sent.length; i++) {
                 int turned = Integer.bitCount((sent[i] ^ heard[i]) & 0xFF);
@@ -92,36 +92,36 @@ class FaultProxyTest {
     @Test
     void dropsDataAfterGivenByteAndKeepsConnection() throws IOException {
         proxy.plan(ordinal -> new Impairments(Impairment.endAfter(10, End.BLACK_HOLE), Impairment.NONE));
-        try (Socket one = dial();
-                Socket other = server.accept()) {
-            one.getOutputStream().write(bytes(25));
-            assertArrayEquals(bytes(10), other.getInputStream().readNBytes(10));
-            other.setSoTimeout(50);
-            InputStream in = other.getInputStream();
+        try (Socket first = dial();
+                Socket second = server.accept()) {
+            first.getOutputStream().write(bytes(25));
+            assertArrayEquals(bytes(10), second.getInputStream().readNBytes(10));
+            second.setSoTimeout(50);
+            InputStream in = second.getInputStream();
             assertThrows(SocketTimeoutException.class, in::read);
-            other.getOutputStream().write(5);
-            assertEquals(5, one.getInputStream().read(), "the other direction is free");
+            second.getOutputStream().write(5);
+            assertEquals(5, first.getInputStream().read(), "the other direction is free");
             proxy.heal();
-            one.getOutputStream().write(9);
-            other.setSoTimeout(30_000);
+            first.getOutputStream().write(9);
+            second.setSoTimeout(30_000);
             assertEquals(9, in.read(), "what was swallowed stays so, what comes later passes");
         }
     }
 
     @Test
     void impairsOneDirectionOfOpenConnection() throws IOException {
-        try (Socket one = dial();
-                Socket other = server.accept()) {
-            one.getOutputStream().write(bytes(100));
-            InputStream in = other.getInputStream();
+        try (Socket first = dial();
+                Socket second = server.accept()) {
+            first.getOutputStream().write(bytes(100));
+            InputStream in = second.getInputStream();
             assertArrayEquals(bytes(100), in.readNBytes(100));
             proxy.impose(new Impairments(Impairment.endAfter(0, End.BLACK_HOLE), Impairment.NONE));
-            one.getOutputStream().write(bytes(25));
+            first.getOutputStream().write(bytes(25));
             Eventually.value(proxy::swallowedBytes, bytes -> bytes >= 25);
-            other.getOutputStream().write(5);
-            assertEquals(5, one.getInputStream().read(), "the other direction is free");
+            second.getOutputStream().write(5);
+            assertEquals(5, first.getInputStream().read(), "the other direction is free");
             proxy.impose(new Impairments(new Impairment(0, 0, 10, -1, End.CLOSE), Impairment.NONE));
-            one.getOutputStream().write(new byte[20]);
+            first.getOutputStream().write(new byte[20]);
             byte[] heard = in.readNBytes(20);
             assertEquals(1, Integer.bitCount(heard[9] & 0xFF));
             assertEquals(1, Integer.bitCount(heard[19] & 0xFF));
@@ -132,12 +132,12 @@ class FaultProxyTest {
     @Test
     void resetsAtTheGivenByte() throws IOException {
         proxy.plan(ordinal -> new Impairments(Impairment.endAfter(3, End.RESET), Impairment.NONE));
-        try (Socket one = dial();
-                Socket other = server.accept()) {
-            one.getOutputStream().write(bytes(3));
-            InputStream in = one.getInputStream();
+        try (Socket first = dial();
+                Socket second = server.accept()) {
+            first.getOutputStream().write(bytes(3));
+            InputStream in = first.getInputStream();
             assertThrows(SocketException.class, in::read);
-            assertThrows(SocketException.class, () -> other.getInputStream().readAllBytes());
+            assertThrows(SocketException.class, () -> second.getInputStream().readAllBytes());
         }
     }
 
@@ -148,20 +148,20 @@ class FaultProxyTest {
         proxy = new FaultProxy("127.0.0.1:" + server.getLocalPort(), clock);
         proxy.plan(ordinal -> new Impairments(new Impairment(20_000_000, 100_000, 0, -1, End.CLOSE), Impairment.NONE));
         byte[] sent = bytes(3_000);
-        try (Socket one = dial();
-                Socket other = server.accept()) {
-            one.getOutputStream().write(sent);
+        try (Socket first = dial();
+                Socket second = server.accept()) {
+            first.getOutputStream().write(sent);
             Eventually.value(proxy::heldBytes, bytes -> bytes >= sent.length);
-            other.setSoTimeout(50);
-            InputStream in = other.getInputStream();
+            second.setSoTimeout(50);
+            InputStream in = second.getInputStream();
             assertThrows(SocketTimeoutException.class, in::read, "no time has passed for the proxy");
-            other.setSoTimeout(30_000);
+            second.setSoTimeout(30_000);
             clock.advanceNs(20_000_000);
             byte[] heard = new byte[3_000];
             System.arraycopy(in.readNBytes(1_000), 0, heard, 0, 1_000);
-            other.setSoTimeout(50);
+            second.setSoTimeout(50);
             assertThrows(SocketTimeoutException.class, in::read, "10 ms are 1,000 bytes");
-            other.setSoTimeout(30_000);
+            second.setSoTimeout(30_000);
             for (int part = 1; part < 3; part++) {
                 clock.advanceNs(10_000_000);
                 System.arraycopy(in.readNBytes(1_000), 0, heard, part * 1_000, 1_000);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GroupPartitionTest {
     /** So long that links survive every scenario, and only the members themselves can detect the fault. */
-    private static final long PATIENT_LINK_MS = 60_000;
+    private static final long LONG_LINK_TIMEOUT_MS = 60_000;
 
     private static final int COMMAND_COUNT = 100;
 
@@ -66,7 +66,7 @@ class GroupPartitionTest {
      */
     @Test
     void deposesALeaderThatIsHeardAndHearsNobody() throws Exception {
-        try (ProxiedGroup group = group(3, PATIENT_LINK_MS)) {
+        try (ProxiedGroup group = group(3, LONG_LINK_TIMEOUT_MS)) {
             long term = group.term();
             Server deaf = group.leader();
             others(group, deaf).forEach(other -> group.network.cut(other.id, deaf.id));
@@ -80,7 +80,7 @@ class GroupPartitionTest {
     @Test
     @Tag("extended")
     void replacesALeaderThatHearsAllAndIsHeardByNobody() throws Exception {
-        try (ProxiedGroup group = group(3, PATIENT_LINK_MS)) {
+        try (ProxiedGroup group = group(3, LONG_LINK_TIMEOUT_MS)) {
             long term = group.term();
             Server mute = group.leader();
             others(group, mute).forEach(other -> group.network.cut(mute.id, other.id));
@@ -95,7 +95,7 @@ class GroupPartitionTest {
     @Test
     @Tag("extended")
     void keepsALeaderThatOneFollowerDoesNotHear() throws Exception {
-        try (ProxiedGroup group = group(3, PATIENT_LINK_MS)) {
+        try (ProxiedGroup group = group(3, LONG_LINK_TIMEOUT_MS)) {
             long term = group.term();
             Server leader = group.leader();
             Server numb = others(group, leader).get(0);
@@ -117,11 +117,11 @@ class GroupPartitionTest {
             List<Server> rest = others(group, leader);
             Server bridge = rest.get(0);
             List<Server> far = rest.subList(2, 4);
-            for (Server one : far) {
-                group.network.cutBoth(one.id, leader.id);
-                group.network.cutBoth(one.id, rest.get(1).id);
+            for (Server id : far) {
+                group.network.cutBoth(id.id, leader.id);
+                group.network.cutBoth(id.id, rest.get(1).id);
             }
-            far.forEach(one -> awaitCampaign(group, one));
+            far.forEach(id -> awaitCampaign(group, id));
             group.commit(COMMAND_COUNT);
             assertSame(leader, group.leader());
             assertNotEquals(bridge, leader);
@@ -136,14 +136,14 @@ class GroupPartitionTest {
         try (ProxiedGroup group = group(5, 300)) {
             long term = group.term();
             Server leader = group.leader();
-            for (int one = 1; one <= 5; one++) {
-                group.network.cutBoth(one, (one + 1) % 5 + 1);
+            for (int id = 1; id <= 5; id++) {
+                group.network.cutBoth(id, (id + 1) % 5 + 1);
             }
             List<Server> far = others(group, leader).stream()
                     .filter(server -> Math.floorMod(server.id - leader.id, 5) == 2
                             || Math.floorMod(server.id - leader.id, 5) == 3)
                     .toList();
-            far.forEach(one -> awaitCampaign(group, one));
+            far.forEach(id -> awaitCampaign(group, id));
             group.commit(COMMAND_COUNT);
             assertSame(leader, group.leader());
             endHealed(group, term + 1);
@@ -161,10 +161,10 @@ class GroupPartitionTest {
             Server leader = group.leader();
             List<Server> rest = others(group, leader);
             Server hub = rest.get(0);
-            for (Server one : group.running()) {
+            for (Server id : group.running()) {
                 for (Server other : group.running()) {
-                    if (one.id < other.id && one != hub && other != hub) {
-                        group.network.cutBoth(one.id, other.id);
+                    if (id.id < other.id && id != hub && other != hub) {
+                        group.network.cutBoth(id.id, other.id);
                     }
                 }
             }

@@ -90,14 +90,14 @@ class LinkFaultTest {
         // As many clients as an address may have connections; each takes the next position when it is ready.
         List<Party> diallers = dialEach(proxy.address(), 60, null);
         for (Party dialler : diallers) {
-            dialler.awaitAnswers(1);
+            dialler.awaitResponses(1);
         }
         for (int round = 0; proxy.acceptedCount() < 2L * pointCount; round++) {
             proxy.cutAll(End.RESET);
-            awaitAnswersBeyond(diallers, round);
+            awaitResponsesBeyond(diallers, round);
         }
         for (Party dialler : diallers) {
-            dialler.awaitAnswers(dialler.answerCount.get() + 1);
+            dialler.awaitResponses(dialler.responseCount.get() + 1);
         }
     }
 
@@ -105,9 +105,9 @@ class LinkFaultTest {
     @Tag("campaign")
     void comesUpAtLastWhereverItsTlsEnded() throws Exception {
         KeytoolStores stores = new KeytoolStores(directory);
-        TlsCredentials one = credentials(stores.member(1));
-        TlsCredentials two = credentials(stores.member(2));
-        FaultProxy proxy = proxy(listen(one));
+        TlsCredentials first = credentials(stores.member(1));
+        TlsCredentials second = credentials(stores.member(2));
+        FaultProxy proxy = proxy(listen(first));
         int pointCount = 64; // A handshake has about 2 KiB in each direction.
         proxy.plan(ordinal -> {
             Impairment impairment = Impairment.endAfter(37L * (ordinal / 2), ENDS.get(ordinal % 3));
@@ -120,16 +120,16 @@ class LinkFaultTest {
         });
         List<Party> diallers = new ArrayList<>();
         for (int i = 0; i < 16; i++) {
-            diallers.add(dial(proxy.address(), 2, two));
+            diallers.add(dial(proxy.address(), 2, second));
         }
         for (Party dialler : diallers) {
-            dialler.awaitAnswers(1);
+            dialler.awaitResponses(1);
         }
         for (int round = 0; proxy.acceptedCount() < 2L * pointCount; round++) {
             proxy.cutAll(End.RESET);
-            awaitAnswersBeyond(diallers, round);
+            awaitResponsesBeyond(diallers, round);
         }
-        diallers.get(0).awaitAnswers(diallers.get(0).answerCount.get() + 1);
+        diallers.get(0).awaitResponses(diallers.get(0).responseCount.get() + 1);
     }
 
     @Test
@@ -138,12 +138,12 @@ class LinkFaultTest {
         List<Party> diallers = dialEach(proxy.address(), 50, null);
         for (int round = 1; round <= 10; round++) {
             for (Party dialler : diallers) {
-                dialler.awaitAnswers(dialler.answerCount.get() + 1);
+                dialler.awaitResponses(dialler.responseCount.get() + 1);
             }
             proxy.cutAll(round % 2 == 0 ? End.RESET : End.CLOSE);
         }
         for (Party dialler : diallers) {
-            dialler.awaitAnswers(dialler.answerCount.get() + 1);
+            dialler.awaitResponses(dialler.responseCount.get() + 1);
         }
     }
 
@@ -154,7 +154,7 @@ class LinkFaultTest {
         proxy.plan(ordinal -> new Impairments(flipping, ordinal % 2 == 0 ? Impairment.NONE : flipping));
         List<Party> diallers = dialEach(proxy.address(), 4, null);
         for (Party dialler : diallers) {
-            dialler.awaitAnswers(1_000);
+            dialler.awaitResponses(1_000);
         }
         assertTrue(acceptor.badFrameCount.get() > 0, "bits were flipped, and found");
         // Party checks every frame's content.
@@ -166,7 +166,7 @@ class LinkFaultTest {
         FaultProxy proxy = proxy(first.listen("127.0.0.1:0", PeerPolicy.sameRegionServers(), acceptor)
                 .address());
         Party dialler = dial(proxy.address(), 2, null);
-        dialler.awaitAnswers(1);
+        dialler.awaitResponses(1);
         first.close();
         Transport impostor = transport(3, null);
         Party other = new Party();
@@ -176,7 +176,7 @@ class LinkFaultTest {
         Transport again = transport(1, null);
         Transport.Listening elsewhere = again.listen("127.0.0.1:0", PeerPolicy.sameRegionServers(), acceptor);
         proxy.retarget(elsewhere.address());
-        dialler.awaitAnswers(dialler.answerCount.get() + 1);
+        dialler.awaitResponses(dialler.responseCount.get() + 1);
         assertEquals(0, other.upCount.get());
     }
 
@@ -186,17 +186,17 @@ class LinkFaultTest {
         Impairment slow = new Impairment(TimeUnit.MILLISECONDS.toNanos(5), 256 << 10, 0, -1, End.CLOSE);
         proxy.plan(ordinal -> new Impairments(slow, Impairment.NONE));
         Party dialler = dial(proxy.address(), 2, null);
-        dialler.awaitAnswers(1);
+        dialler.awaitResponses(1);
         long downCount = dialler.downCount.get();
         dialler.say(512 << 10);
-        dialler.awaitAnswers(dialler.answerCount.get() + 3);
+        dialler.awaitResponses(dialler.responseCount.get() + 3);
         assertEquals(512 << 10, acceptor.longestBytes.get());
         assertEquals(downCount, dialler.downCount.get(), "bytes are a sign of life too");
     }
 
-    private static void awaitAnswersBeyond(List<Party> diallers, int round) throws InterruptedException {
-        Party one = diallers.get(round % diallers.size());
-        one.awaitAnswers(one.answerCount.get() + 1);
+    private static void awaitResponsesBeyond(List<Party> diallers, int round) throws InterruptedException {
+        Party party = diallers.get(round % diallers.size());
+        party.awaitResponses(party.responseCount.get() + 1);
     }
 
     private TlsCredentials credentials(TlsConfig config) throws Exception {
@@ -246,19 +246,19 @@ class LinkFaultTest {
     }
 
     /**
-     * Sends a ping when a link is up and another after each answer; as an acceptor it answers. The content of a frame
+     * Sends a ping when a link is up and another after each response; as an acceptor it answers. The content of a frame
      * is determined by its length, and each is checked.
      */
     private final class Party implements LinkListener {
         private final Map<Link, Boolean> links = new LinkedHashMap<>();
         private final AtomicLong upCount = new AtomicLong();
         private final AtomicLong downCount = new AtomicLong();
-        private final AtomicLong answerCount = new AtomicLong();
+        private final AtomicLong responseCount = new AtomicLong();
         private final AtomicLong badFrameCount = new AtomicLong();
         private final AtomicLong longestBytes = new AtomicLong();
         private final List<String> refusals = new ArrayList<>();
         private final List<Waiting> waiting = new ArrayList<>();
-        private final UnsafeBuffer answer = new UnsafeBuffer(pattern(PING_BYTES));
+        private final UnsafeBuffer response = new UnsafeBuffer(pattern(PING_BYTES));
         private @Nullable Link newest;
 
         private record Waiting(long target, CountDownLatch done) {}
@@ -294,12 +294,12 @@ class LinkFaultTest {
             assertEquals(0, expected.compareTo(new UnsafeBuffer(buffer, offset, length)));
             longestBytes.accumulateAndGet(length, Math::max);
             if (this == acceptor) {
-                link.offer(answer, 0, PING_BYTES);
+                link.offer(response, 0, PING_BYTES);
             } else {
-                answerCount.incrementAndGet();
-                waiting.forEach(one -> {
-                    if (answerCount.get() >= one.target) {
-                        one.done.countDown();
+                responseCount.incrementAndGet();
+                waiting.forEach(waiter -> {
+                    if (responseCount.get() >= waiter.target) {
+                        waiter.done.countDown();
                     }
                 });
                 say(PING_BYTES);
@@ -316,24 +316,24 @@ class LinkFaultTest {
         }
 
         @Override
-        public synchronized void onRefused(String address, String sentence) {
-            refusals.add(sentence);
+        public synchronized void onRefused(String address, String message) {
+            refusals.add(message);
             notifyAll();
         }
 
-        void awaitAnswers(long target) throws InterruptedException {
+        void awaitResponses(long target) throws InterruptedException {
             Waiting mine = new Waiting(target, new CountDownLatch(1));
             synchronized (this) {
                 waiting.add(mine);
-                if (answerCount.get() >= target) {
+                if (responseCount.get() >= target) {
                     return;
                 }
             }
             mine.done.await();
         }
 
-        synchronized void awaitRefusal(String sentence) throws InterruptedException {
-            while (!refusals.contains(sentence)) {
+        synchronized void awaitRefusal(String message) throws InterruptedException {
+            while (!refusals.contains(message)) {
                 wait();
             }
         }

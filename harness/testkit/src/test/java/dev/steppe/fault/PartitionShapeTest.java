@@ -32,8 +32,8 @@ class PartitionShapeTest {
     private static int cutCount(boolean[][] cut) {
         int count = 0;
         for (boolean[] row : cut) {
-            for (boolean one : row) {
-                count += one ? 1 : 0;
+            for (boolean isCut : row) {
+                count += isCut ? 1 : 0;
             }
         }
         return count;

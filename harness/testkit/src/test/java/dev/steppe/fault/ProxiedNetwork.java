@@ -32,8 +32,8 @@ final class ProxiedNetwork implements AutoCloseable {
 
     /** Two members; {@code low} dials first. */
     private record Pair(int low, int high) implements Comparable<Pair> {
-        static Pair of(int one, int other) {
-            return new Pair(Math.min(one, other), Math.max(one, other));
+        static Pair of(int left, int right) {
+            return new Pair(Math.min(left, right), Math.max(left, right));
         }
 
         @Override
@@ -69,10 +69,10 @@ final class ProxiedNetwork implements AutoCloseable {
     }
 
     /** The proxy between two members. */
-    FaultProxy between(int one, int other) {
-        FaultProxy proxy = proxies.get(Pair.of(one, other));
+    FaultProxy between(int left, int right) {
+        FaultProxy proxy = proxies.get(Pair.of(left, right));
         if (proxy == null) {
-            throw new IllegalArgumentException("no route between " + one + " and " + other);
+            throw new IllegalArgumentException("no route between " + left + " and " + right);
         }
         return proxy;
     }
@@ -85,12 +85,12 @@ final class ProxiedNetwork implements AutoCloseable {
     }
 
     /** Blocks both directions. */
-    void cutBoth(int one, int other) {
-        impose(Pair.of(one, other), new Impairments(CLOGGED, CLOGGED));
+    void cutBoth(int left, int right) {
+        impose(Pair.of(left, right), new Impairments(CLOGGED, CLOGGED));
     }
 
-    void heal(int one, int other) {
-        impose(Pair.of(one, other), Impairments.NONE);
+    void heal(int left, int right) {
+        impose(Pair.of(left, right), Impairments.NONE);
     }
 
     /** Sets the impairment of every direction. */
@@ -99,8 +99,8 @@ final class ProxiedNetwork implements AutoCloseable {
     }
 
     /** Sets the impairments between two members. */
-    void impose(int one, int other, Impairments both) {
-        impose(Pair.of(one, other), both);
+    void impose(int left, int right, Impairments both) {
+        impose(Pair.of(left, right), both);
     }
 
     private void impose(Pair pair, Impairments both) {
@@ -109,8 +109,8 @@ final class ProxiedNetwork implements AutoCloseable {
     }
 
     /** Sets the impairments of future connections between two members by their number. */
-    void plan(int one, int other, IntFunction<Impairments> plan) {
-        between(one, other).plan(plan);
+    void plan(int left, int right, IntFunction<Impairments> plan) {
+        between(left, right).plan(plan);
     }
 
     void healAll() {

@@ -3,7 +3,7 @@ package dev.steppe.realgroup;
 import dev.steppe.fault.FaultProxy;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.realgroup.Group.Status;
-import dev.steppe.realgroup.MemberProcess.Answer;
+import dev.steppe.realgroup.MemberProcess.Response;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -121,10 +121,10 @@ final class Campaign {
     }
 
     private static long[] ids(Group group, int memberId) throws InterruptedException {
-        Answer answer = group.ask(memberId, "ids", 60_000);
-        if (answer == null || !answer.word().equals("ids")) {
-            throw new AssertionError("member " + memberId + " does not say what its list holds: " + answer);
+        Response response = group.request(memberId, "ids", 60_000);
+        if (response == null || !response.word().equals("ids")) {
+            throw new AssertionError("member " + memberId + " does not say what its list holds: " + response);
         }
-        return answer.words().stream().skip(1).mapToLong(Long::parseLong).toArray();
+        return response.words().stream().skip(1).mapToLong(Long::parseLong).toArray();
     }
 }

@@ -68,7 +68,7 @@ final class CampaignTest {
     }
 
     /**
-     * These bugs show only after a leader was replaced or an answer was lost, and only if a client sends a request at
+     * These bugs show only after a leader was replaced or a response was lost, and only if a client sends a request at
      * the right moment, which a single campaign may miss.
      */
     @ParameterizedTest

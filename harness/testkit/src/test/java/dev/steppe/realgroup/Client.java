@@ -5,7 +5,7 @@ import dev.steppe.check.AppendListModel.Prefix;
 import dev.steppe.check.RegisterModel;
 import dev.steppe.check.SequentialModel.Call;
 import dev.steppe.fault.SeededRandom;
-import dev.steppe.realgroup.MemberProcess.Answer;
+import dev.steppe.realgroup.MemberProcess.Response;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one request after another to the member that it believes to be leader. With a session it repeats a command
- * until the outcome is known; without one, a command without an answer stays open. Reads are repeated. Owned by its
+ * until the outcome is known; without one, a command without a response stays open. Reads are repeated. Owned by its
  * thread.
  */
 final class Client implements Runnable {
-    private static final long PATIENCE_MS = 500;
-    private static final long LONG_PATIENCE_MS = 4_000;
+    private static final long TIMEOUT_MS = 500;
+    private static final long LONG_TIMEOUT_MS = 4_000;
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(15);
     private static final int CALLS_PER_KEY = 150;
     private static final int KEYS_AT_ONCE = 3;
@@ -32,7 +32,7 @@ final class Client implements Runnable {
     private final SeededRandom random;
     private final boolean keepsSessions;
     private final BooleanSupplier isOver;
-    private final BlockingQueue<Answer> mailbox = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Response> mailbox = new LinkedBlockingQueue<>();
     private int favourite;
     private long sessionId;
     private long sequence;
@@ -75,120 +75,120 @@ final class Client implements Runnable {
 
     private void append(long id) throws InterruptedException {
         long invokedAt = history.now();
-        Answer answer = command("append " + History.LIST + " " + id);
-        if (answer == null) {
+        Response response = command("append " + History.LIST + " " + id);
+        if (response == null) {
             history.list(Call.open(clientId, invokedAt, new AppendListModel.Operation.Append(History.LIST, id)));
-        } else if (isLost(answer)) {
+        } else if (isLost(response)) {
             history.lost(id);
         } else {
-            AppendListModel.Operation done = answer.words().size() < 3
+            AppendListModel.Operation done = response.words().size() < 3
                     ? new AppendListModel.Operation.Append(History.LIST, id)
-                    : new AppendListModel.Operation.Appended(History.LIST, id, prefix(answer));
+                    : new AppendListModel.Operation.Appended(History.LIST, id, prefix(response));
             history.list(new Call<>(clientId, invokedAt, history.now(), done));
         }
     }
 
     private void write(long key, long value) throws InterruptedException {
         long invokedAt = history.now();
-        Answer answer = command("write " + key + " " + value);
+        Response response = command("write " + key + " " + value);
         RegisterModel.Operation write = new RegisterModel.Operation.Write(key, value);
-        if (answer == null) {
+        if (response == null) {
             history.register(Call.open(clientId, invokedAt, write));
-        } else if (!isLost(answer)) {
+        } else if (!isLost(response)) {
             history.register(new Call<>(clientId, invokedAt, history.now(), write));
         }
     }
 
     private void read(long key) throws InterruptedException {
         long invokedAt = history.now();
-        Answer answer = question("read " + key);
-        if (answer != null) {
-            RegisterModel.Operation read = new RegisterModel.Operation.Read(key, answer.number(1));
+        Response response = question("read " + key);
+        if (response != null) {
+            RegisterModel.Operation read = new RegisterModel.Operation.Read(key, response.number(1));
             history.register(new Call<>(clientId, invokedAt, history.now(), read));
         }
     }
 
     private void list() throws InterruptedException {
         long invokedAt = history.now();
-        Answer answer = question("list " + History.LIST);
-        if (answer != null) {
-            AppendListModel.Operation read = new AppendListModel.Operation.Read(History.LIST, prefix(answer));
+        Response response = question("list " + History.LIST);
+        if (response != null) {
+            AppendListModel.Operation read = new AppendListModel.Operation.Read(History.LIST, prefix(response));
             history.list(new Call<>(clientId, invokedAt, history.now(), read));
         }
     }
 
-    private static Prefix prefix(Answer answer) {
-        return new Prefix(answer.number(1), answer.number(2));
+    private static Prefix prefix(Response response) {
+        return new Prefix(response.number(1), response.number(2));
     }
 
-    private static boolean isLost(Answer answer) {
-        return answer.word().equals("lost");
+    private static boolean isLost(Response response) {
+        return response.word().equals("lost");
     }
 
     /** The outcome of a command, which is applied unless it is lost; null if unknown. */
-    private @Nullable Answer command(String words) throws InterruptedException {
+    private @Nullable Response command(String words) throws InterruptedException {
         if (!keepsSessions) {
             return attempts(words, List.of("applied", "lost", "unknown", "gone"), false);
         }
         if (sessionId == 0 || random.hits(3)) {
-            Answer opened = attempts("open", List.of("opened"), true);
+            Response opened = attempts("open", List.of("opened"), true);
             if (opened == null) {
-                return new Answer(0, List.of("lost")); // Never sent.
+                return new Response(0, List.of("lost")); // Never sent.
             }
             group.tally().met("session opened");
             sessionId = opened.number(1);
             sequence = 0;
         }
         sequence++;
-        Answer answer =
+        Response response =
                 attempts(words + " " + sessionId + " " + sequence, List.of("applied", "duplicate", "expired"), true);
-        if (answer == null || answer.word().equals("expired")) {
+        if (response == null || response.word().equals("expired")) {
             sessionId = 0;
             return null;
         }
-        return answer;
+        return response;
     }
 
-    /** The answer to a read; null if the run ends first. */
-    private @Nullable Answer question(String words) throws InterruptedException {
-        Answer answer = attempts(words, List.of("list", "value"), true);
-        return answer == null || isLost(answer) ? null : answer;
+    /** The response to a read; null if the run ends first. */
+    private @Nullable Response question(String words) throws InterruptedException {
+        Response response = attempts(words, List.of("list", "value"), true);
+        return response == null || isLost(response) ? null : response;
     }
 
     /**
-     * Sends a request to one member after another until an answer is in {@code decisive}. Null if the outcome is
+     * Sends a request to one member after another until a response is in {@code decisive}. Null if the outcome is
      * unknown: a member that may have accepted the request did not answer in time or answered otherwise, and it must
      * not be repeated, or the run is over.
      */
-    private @Nullable Answer attempts(String words, List<String> decisive, boolean isRepeated)
+    private @Nullable Response attempts(String words, List<String> decisive, boolean isRepeated)
             throws InterruptedException {
         long firstRequest = 0;
         boolean isTaken = false;
-        long patienceMs = random.hits(250) ? LONG_PATIENCE_MS : PATIENCE_MS;
+        long timeoutMs = random.hits(250) ? LONG_TIMEOUT_MS : TIMEOUT_MS;
         while (!isOver.getAsBoolean()) {
             long request = group.nextNumber();
             firstRequest = firstRequest == 0 ? request : firstRequest;
-            group.member(asked(words)).ask(request, words, mailbox);
-            Answer answer = await(firstRequest, request, patienceMs, decisive);
-            if (answer != null && decisive.contains(answer.word())) {
-                group.tally().met(answer.word());
+            group.member(asked(words)).request(request, words, mailbox);
+            Response response = await(firstRequest, request, timeoutMs, decisive);
+            if (response != null && decisive.contains(response.word())) {
+                group.tally().met(response.word());
                 group.tally().met("repeated", isTaken ? 1 : 0);
-                return isKnown(answer) ? answer : null;
+                return isKnown(response) ? response : null;
             }
-            if (answer == null) {
+            if (response == null) {
                 group.tally().met("late");
             }
-            isTaken |= answer == null || !answer.word().equals("refused");
+            isTaken |= response == null || !response.word().equals("refused");
             if (isTaken && !isRepeated) {
                 return null;
             }
-            moveOn(answer);
+            moveOn(response);
         }
-        return isTaken ? null : new Answer(0, List.of("lost"));
+        return isTaken ? null : new Response(0, List.of("lost"));
     }
 
-    private static boolean isKnown(Answer answer) {
-        return !answer.word().equals("unknown") && !answer.word().equals("gone");
+    private static boolean isKnown(Response response) {
+        return !response.word().equals("unknown") && !response.word().equals("gone");
     }
 
     /** Usually the presumed leader; for reads also other members, which must refuse. */
@@ -198,26 +198,27 @@ final class Client implements Runnable {
     }
 
     /**
-     * The next answer to one of these requests that is decisive or belongs to the last; null if there is none in time.
+     * The next response to one of these requests that is decisive or belongs to the last; null if there is none in
+     * time.
      */
-    private @Nullable Answer await(long firstRequest, long lastRequest, long patienceMs, List<String> decisive)
+    private @Nullable Response await(long firstRequest, long lastRequest, long timeoutMs, List<String> decisive)
             throws InterruptedException {
-        long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
+        long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         while (true) {
-            Answer answer = mailbox.poll(Math.max(0, untilNs - System.nanoTime()), TimeUnit.NANOSECONDS);
-            boolean isMeant = answer != null
-                    && answer.request() >= firstRequest
-                    && (answer.request() == lastRequest || decisive.contains(answer.word()));
-            if (answer == null || isMeant) {
-                return answer;
+            Response response = mailbox.poll(Math.max(0, untilNs - System.nanoTime()), TimeUnit.NANOSECONDS);
+            boolean isMeant = response != null
+                    && response.request() >= firstRequest
+                    && (response.request() == lastRequest || decisive.contains(response.word()));
+            if (response == null || isMeant) {
+                return response;
             }
         }
     }
 
-    private void moveOn(@Nullable Answer answer) {
-        boolean isTold = answer != null && answer.word().equals("refused") && answer.number(1) > 0;
-        if (isTold && answer.number(1) != favourite) {
-            favourite = (int) answer.number(1);
+    private void moveOn(@Nullable Response response) {
+        boolean isTold = response != null && response.word().equals("refused") && response.number(1) > 0;
+        if (isTold && response.number(1) != favourite) {
+            favourite = (int) response.number(1);
         } else {
             favourite = 1 + favourite % group.memberCount();
             LockSupport.parkNanos(PAUSE_NS); // Limits the rate of requests while there is no leader.

@@ -10,7 +10,7 @@ import dev.steppe.fault.PartitionShape;
 import dev.steppe.fault.PartitionShape.Step;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.realgroup.Group.Status;
-import dev.steppe.realgroup.MemberProcess.Answer;
+import dev.steppe.realgroup.MemberProcess.Response;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Injects one fault after another into the group, and waits after each until clients have received a number of answers.
- * Every round has each fault once, with order and severity from the seed. Owned by the campaign's thread.
+ * Injects one fault after another into the group, and waits after each until clients have received a number of
+ * responses. Every round has each fault once, with order and severity from the seed. Owned by the campaign's thread.
  */
 final class FaultInjector {
     private final Group group;
@@ -98,7 +98,7 @@ final class FaultInjector {
             carryOut(strike);
             group.proxies().forEach(FaultProxy::heal);
             group.tally().met(strike.name());
-            awaitAnswers(strike);
+            awaitResponses(strike);
         }
     }
 
@@ -304,8 +304,8 @@ final class FaultInjector {
         Status leader = group.leader();
         if (leader != null) {
             int target = random.hits(500) ? 0 : 1 + leader.memberId() % group.memberCount();
-            Answer answer = group.ask(leader.memberId(), "transfer " + target, 5_000);
-            group.tally().met("transfer " + (answer == null ? "late" : answer.word()));
+            Response response = group.request(leader.memberId(), "transfer " + target, 5_000);
+            group.tally().met("transfer " + (response == null ? "late" : response.word()));
         }
     }
 
@@ -350,13 +350,13 @@ final class FaultInjector {
             if (isThere.test(leader)) {
                 return leader.isSettled();
             }
-            Answer answer = group.ask(leader.memberId(), change, 1_000);
-            group.tally().met(change.split(" ", -1)[0] + " " + (answer == null ? "late" : answer.word()));
+            Response response = group.request(leader.memberId(), change, 1_000);
+            group.tally().met(change.split(" ", -1)[0] + " " + (response == null ? "late" : response.word()));
             return false;
         });
     }
 
-    private void awaitAnswers(Strike strike) throws InterruptedException {
+    private void awaitResponses(Strike strike) throws InterruptedException {
         int before = history.callCount();
         await("calls to go on after " + strike, () -> history.callCount() >= before + callsAfterCount);
     }

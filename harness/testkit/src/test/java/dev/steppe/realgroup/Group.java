@@ -1,7 +1,7 @@
 package dev.steppe.realgroup;
 
 import dev.steppe.fault.FaultProxy;
-import dev.steppe.realgroup.MemberProcess.Answer;
+import dev.steppe.realgroup.MemberProcess.Response;
 import dev.steppe.realgroup.member.Flaw;
 import dev.steppe.transport.tls.CertificateMint;
 import dev.steppe.transport.tls.CertificateMint.Minted;
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Three or five member processes, each with its own certificate, and proxies between each two. The member with the
  * lower id dials, and after a membership change any member without a link, so there is a proxy in both directions.
- * {@link #ask} is thread-safe; everything else belongs to the thread that injects faults.
+ * {@link #request} is thread-safe; everything else belongs to the thread that injects faults.
  */
 final class Group implements AutoCloseable {
-    private static final long PATIENCE_S = 60;
+    private static final long TIMEOUT_S = 60;
     private static final long STATUS_MS = 500;
 
     private final Path directory;
@@ -178,7 +178,7 @@ final class Group implements AutoCloseable {
     }
 
     private void admit(int id) throws InterruptedException {
-        int port = member(id).awaitPort(PATIENCE_S);
+        int port = member(id).awaitPort(TIMEOUT_S);
         if (port == 0) {
             throw new AssertionError(
                     "member " + id + " did not come up; it said: " + member(id).tail());
@@ -231,30 +231,30 @@ final class Group implements AutoCloseable {
         }
     }
 
-    /** The answer to a request; null if there is none in time. */
+    /** The response to a request; null if there is none in time. */
     @Nullable
-    Answer ask(int id, String words, long patienceMs) throws InterruptedException {
-        BlockingQueue<Answer> mailbox = new LinkedBlockingQueue<>();
-        member(id).ask(nextNumber(), words, mailbox);
-        return mailbox.poll(patienceMs, TimeUnit.MILLISECONDS);
+    Response request(int id, String words, long timeoutMs) throws InterruptedException {
+        BlockingQueue<Response> mailbox = new LinkedBlockingQueue<>();
+        member(id).request(nextNumber(), words, mailbox);
+        return mailbox.poll(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     /** The status of a member; null if it does not answer. */
     @Nullable
     Status status(int id) throws InterruptedException {
-        Answer answer = ask(id, "status", STATUS_MS);
-        if (answer == null || !answer.word().equals("status")) {
+        Response response = request(id, "status", STATUS_MS);
+        if (response == null || !response.word().equals("status")) {
             return null;
         }
-        List<String> words = answer.words();
+        List<String> words = response.words();
         return new Status(
                 id,
                 words.get(1),
-                answer.number(2),
-                answer.number(4),
-                answer.number(5),
-                answer.number(6),
-                answer.number(7),
+                response.number(2),
+                response.number(4),
+                response.number(5),
+                response.number(6),
+                response.number(7),
                 words.get(8),
                 words.get(9),
                 words.get(10).equals("true"),

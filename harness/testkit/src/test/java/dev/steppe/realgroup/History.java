@@ -22,11 +22,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records all requests and answers of the clients and checks them at the end. Recording is thread-safe.
+ * Records all requests and responses of the clients and checks them at the end. Recording is thread-safe.
  *
- * <p>Ids and values are unique. Therefore the final list shows whether an append without an answer was applied, and
- * where. A write without an answer is left out if nobody read its value; otherwise it took effect before the first such
- * read was answered. As a result no call stays open, which keeps the search for an order small.
+ * <p>Ids and values are unique. Therefore the final list shows whether an append without a response was applied, and
+ * where. A write without a response is left out if nobody read its value; otherwise it took effect before the first
+ * such read was answered. As a result no call stays open, which keeps the search for an order small.
  */
 final class History {
     /** The key of the only list. */

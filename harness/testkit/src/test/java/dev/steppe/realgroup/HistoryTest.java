@@ -9,7 +9,7 @@ import dev.steppe.check.RegisterModel;
 import dev.steppe.check.SequentialModel.Call;
 import org.junit.jupiter.api.Test;
 
-/** Checks short histories, including calls without an answer. */
+/** Checks short histories, including calls without a response. */
 final class HistoryTest {
     private static final Prefix ONE = Prefix.EMPTY.plus(1);
     private static final Prefix TWO = ONE.plus(2);

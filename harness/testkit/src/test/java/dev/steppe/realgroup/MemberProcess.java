@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Controls a member process. Thread-safe; a thread of its own reads the answers. */
+/** Controls a member process. Thread-safe; a thread of its own reads the responses. */
 final class MemberProcess {
     private static final int TAIL_LINES = 60;
     private static final String GONE = "gone";
@@ -24,15 +24,15 @@ final class MemberProcess {
     private final int memberId;
     private final Process process;
     private final Writer in;
-    private final Map<Long, BlockingQueue<Answer>> waiting = new ConcurrentHashMap<>();
+    private final Map<Long, BlockingQueue<Response>> waiting = new ConcurrentHashMap<>();
     private final Deque<String> tail = new ArrayDeque<>();
     private final CountDownLatch ready = new CountDownLatch(1);
     private volatile int port;
     private volatile boolean isOver;
     private volatile boolean isStruck;
 
-    /** The answer to a request; {@code gone} if the process ended first. */
-    record Answer(long request, List<String> words) {
+    /** The response to a request; {@code gone} if the process ended first. */
+    record Response(long request, List<String> words) {
         String word() {
             return words.get(0);
         }
@@ -74,15 +74,15 @@ final class MemberProcess {
     private void hear(String line) {
         List<String> words = List.of(line.split(" ", -1));
         if (!words.get(words.size() - 1).equals(MemberMain.END_OF_LINE.strip())) {
-            keep(line); // Output of the JVM, or an answer truncated by a kill.
+            keep(line); // Output of the JVM, or a response truncated by a kill.
         } else if (words.get(0).equals("ready")) {
             port = Integer.parseInt(words.get(1));
             ready.countDown();
         } else {
             long request = Long.parseLong(words.get(0));
-            BlockingQueue<Answer> mailbox = waiting.remove(request);
+            BlockingQueue<Response> mailbox = waiting.remove(request);
             if (mailbox != null) {
-                mailbox.add(new Answer(request, words.subList(1, words.size() - 1)));
+                mailbox.add(new Response(request, words.subList(1, words.size() - 1)));
             }
         }
     }
@@ -97,14 +97,14 @@ final class MemberProcess {
     }
 
     private void tellGone(long request) {
-        BlockingQueue<Answer> mailbox = waiting.remove(request);
+        BlockingQueue<Response> mailbox = waiting.remove(request);
         if (mailbox != null) {
-            mailbox.add(new Answer(request, List.of(GONE)));
+            mailbox.add(new Response(request, List.of(GONE)));
         }
     }
 
-    /** Sends a request; exactly one answer goes to {@code mailbox}, unless the process is paused for good. */
-    void ask(long request, String words, BlockingQueue<Answer> mailbox) {
+    /** Sends a request; exactly one response goes to {@code mailbox}, unless the process is paused for good. */
+    void request(long request, String words, BlockingQueue<Response> mailbox) {
         waiting.put(request, mailbox);
         try {
             synchronized (in) {
@@ -120,8 +120,8 @@ final class MemberProcess {
     }
 
     /** The member's port; 0 if it ended or took too long. */
-    int awaitPort(long patienceS) throws InterruptedException {
-        return ready.await(patienceS, TimeUnit.SECONDS) ? port : 0;
+    int awaitPort(long timeoutS) throws InterruptedException {
+        return ready.await(timeoutS, TimeUnit.SECONDS) ? port : 0;
     }
 
     long pid() {
@@ -143,7 +143,7 @@ final class MemberProcess {
         return !isStruck && !process.isAlive();
     }
 
-    /** Its last output apart from answers. */
+    /** Its last output apart from responses. */
     String tail() {
         synchronized (tail) {
             return String.join("\n", tail);

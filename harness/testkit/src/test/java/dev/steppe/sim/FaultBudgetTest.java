@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class FaultBudgetTest {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final RaftWorld world = QuorumDamageTest.worldUnderLoad(3, 1);
     private final SimMember member = world.member(1);
@@ -18,7 +18,7 @@ class FaultBudgetTest {
     }
 
     private void awaitRefill() {
-        world.run(world.nowNs() + PATIENCE_NS, () -> !isQuarantined());
+        world.run(world.nowNs() + TIMEOUT_NS, () -> !isQuarantined());
         assertFalse(isQuarantined(), "nobody refills it");
     }
 

@@ -82,9 +82,9 @@ class PartitionScenarioTest {
             return world.clientChecker.acknowledgedCount();
         }
 
-        void cutBoth(int one, int other) {
-            world.cut(one, other, true);
-            world.cut(other, one, true);
+        void cutBoth(int left, int right) {
+            world.cut(left, right, true);
+            world.cut(right, left, true);
         }
 
         /** Without load all logs become equal, so that only the leader's heartbeats prevent an election. */
@@ -167,10 +167,10 @@ class PartitionScenarioTest {
     void electsTheOnlyOneThatReachesAMajority(long seed) {
         Scene scene = new Scene(5, seed);
         int hub = scene.other(scene.leader(), 2);
-        for (int one = 0; one < 5; one++) {
-            for (int other = one + 1; other < 5; other++) {
-                if (one != hub && other != hub) {
-                    scene.cutBoth(one, other);
+        for (int from = 0; from < 5; from++) {
+            for (int other = from + 1; other < 5; other++) {
+                if (from != hub && other != hub) {
+                    scene.cutBoth(from, other);
                 }
             }
         }

@@ -2,7 +2,7 @@ package dev.steppe.base;
 
 /**
  * The environment failed: a disk, a socket, a file of another owner. Checked, because each caller decides how to react;
- * the message is a message that states what is wrong, where, and what to do.
+ * the message states what is wrong, where, and what to do.
  */
 @Api
 public class OperatingFault extends Exception {

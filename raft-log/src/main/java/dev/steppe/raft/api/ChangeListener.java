@@ -8,7 +8,7 @@ public interface ChangeListener {
     /** Done: the membership is committed, or another member leads. */
     void onDone();
 
-    /** Refused or failed; nothing is in progress any more. {@code reason} is a message for people. */
+    /** Refused or failed; nothing is in progress any more. {@code reason} is written for people. */
     void onRefused(String reason);
 
     /**

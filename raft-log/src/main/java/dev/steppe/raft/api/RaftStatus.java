@@ -103,7 +103,7 @@ public record RaftStatus(
      * @param firstIndex first entry still in the log
      * @param isRemoved the server was removed from the group: it is passive and harmless until it is stopped or added
      *     again
-     * @param quarantineReason why this member is quarantined and what ends it, a message; empty if it is not
+     * @param quarantineReason why this member is quarantined and what ends it; empty if it is not
      */
     public record GroupStatus(
             long membershipIndex,

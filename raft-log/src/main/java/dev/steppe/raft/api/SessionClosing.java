@@ -10,7 +10,7 @@ public interface SessionClosing {
      */
     void onClosed();
 
-    /** Certainly not closed; {@code reason} is a message for people. */
+    /** Certainly not closed; {@code reason} is written for people. */
     void onLost(String reason);
 
     /** The session may or may not be closed. Try again: closing a session twice is harmless. */

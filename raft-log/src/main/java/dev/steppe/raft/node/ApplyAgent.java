@@ -173,13 +173,13 @@ final class ApplyAgent<R> implements WakeableAgent {
             return replica.apply(entries);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError thrown) {
             if (replica.hasCommandFailed()) {
-                mailboxes.failStop.halt(HaltSwitch.BROKEN, sentence(index, thrown), thrown);
+                mailboxes.failStop.halt(HaltSwitch.BROKEN, message(index, thrown), thrown);
             }
             throw thrown;
         }
     }
 
-    private String sentence(long index, Throwable thrown) {
+    private String message(long index, Throwable thrown) {
         String place = directoryPlace.isEmpty() ? "DIR" : directoryPlace;
         return "the state machine cannot apply entry " + index + " of term " + replica.term() + ": " + thrown
                 + ". This server will stop there at every start. If no release of the state machine can apply the"
@@ -198,13 +198,13 @@ final class ApplyAgent<R> implements WakeableAgent {
             leadership = new Leadership(0, 0);
             roles.onLeader(term);
         }
-        answerReads();
+        respondToReads();
         isReportDue = true;
     }
 
-    private void answerReads() {
+    private void respondToReads() {
         while (!waitingReads.isEmpty() && waitingReads.getFirst().readIndex <= replica.appliedIndex()) {
-            answer(waitingReads.removeFirst());
+            respond(waitingReads.removeFirst());
         }
     }
 
@@ -239,7 +239,7 @@ final class ApplyAgent<R> implements WakeableAgent {
             return;
         }
         pendingResults.skipTo(replica.appliedIndex());
-        answerReads();
+        respondToReads();
         targetIndex = Math.max(targetIndex, replica.appliedIndex());
         restoredIndex = replica.appliedIndex();
         lastLogTimeMs = replica.logTimeMs();
@@ -247,7 +247,7 @@ final class ApplyAgent<R> implements WakeableAgent {
         isReportDue = true;
     }
 
-    private void answer(ReadQueue.Batch batch) {
+    private void respond(ReadQueue.Batch batch) {
         if (mailboxes.failStop.isStopped()) {
             batch.refuse("this member has stopped after a fault");
         } else {
@@ -289,7 +289,7 @@ final class ApplyAgent<R> implements WakeableAgent {
             batch.refuse("this member could not confirm that it leads");
             reads.giveBack(batch);
         } else if (readIndex <= replica.appliedIndex()) {
-            answer(batch);
+            respond(batch);
         } else {
             waitingReads.addLast(batch);
         }

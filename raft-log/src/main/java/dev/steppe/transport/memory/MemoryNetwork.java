@@ -128,10 +128,10 @@ public final class MemoryNetwork {
     }
 
     /** Breaks every link between two members at once: frames under way are lost, and both sides see their link end. */
-    public void sever(PeerIdentity one, PeerIdentity other) {
+    public void sever(PeerIdentity left, PeerIdentity right) {
         guard.check();
         for (MemoryLink link : links) {
-            if (link.connects(one, other) || link.connects(other, one)) {
+            if (link.connects(left, right) || link.connects(right, left)) {
                 link.breakNow(new LinkDown(LinkDown.Cause.FAULT, "the connection was severed."));
             }
         }

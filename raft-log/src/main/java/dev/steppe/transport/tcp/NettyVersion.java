@@ -23,7 +23,7 @@ public final class NettyVersion {
 
     private NettyVersion() {}
 
-    /** Why servers cannot be connected with this class path, a message; empty if they can. */
+    /** Why servers cannot be connected with this class path; empty if they can. */
     public static String refusal() {
         return refusal(NettyVersion.class.getClassLoader());
     }

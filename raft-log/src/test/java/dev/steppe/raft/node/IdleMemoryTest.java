@@ -29,8 +29,10 @@ class IdleMemoryTest {
                 .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), said);
-        String line =
-                said.lines().filter(one -> one.startsWith("bytes ")).findFirst().orElseThrow();
+        String line = said.lines()
+                .filter(text -> text.startsWith("bytes "))
+                .findFirst()
+                .orElseThrow();
         return Long.parseLong(line.substring("bytes ".length()));
     }
 

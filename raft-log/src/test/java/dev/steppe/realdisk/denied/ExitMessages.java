@@ -14,10 +14,10 @@ final class ExitMessages {
 
     private ExitMessages() {}
 
-    /** It ends by itself, and says in a message which file it could not use, and why: one of {@code reasons}. */
+    /** It ends by itself, and its message states which file it could not use, and why: one of {@code reasons}. */
     static void verifyFault(ServerChild child, String what, String... reasons) throws InterruptedException {
         assertEquals(HaltSwitch.FAULT, child.awaitEnd(), child::words);
-        String message = sentence(child);
+        String message = message(child);
         assertTrue(message.contains(what), child::words);
         assertTrue(Stream.of(reasons).anyMatch(message::contains), child::words);
     }
@@ -25,12 +25,12 @@ final class ExitMessages {
     /** As {@link #verifyFault}, before it acknowledged anything. */
     static void verifyRefusal(ServerChild child, String what, String... reasons) throws InterruptedException {
         verifyFault(child, what, reasons);
-        assertTrue(sentence(child).contains("cannot start: "), child::words);
+        assertTrue(message(child).contains("cannot start: "), child::words);
         assertEquals(0, child.ackCount());
     }
 
     /** The line that the halt switch printed; empty if it was not pressed. */
-    static String sentence(ServerChild child) {
+    static String message(ServerChild child) {
         return child.words()
                 .lines()
                 .filter(line -> line.startsWith(SWITCH))

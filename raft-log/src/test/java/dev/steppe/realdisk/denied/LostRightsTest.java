@@ -65,8 +65,8 @@ final class LostRightsTest {
             all = walk.map(data::relativize).sorted().toList();
         }
         int refusedCount = 0;
-        for (Path one : all) {
-            refusedCount += isRefused(data, one) ? 1 : 0;
+        for (Path path : all) {
+            refusedCount += isRefused(data, path) ? 1 : 0;
         }
         assertTrue(refusedCount > all.size() / 2, refusedCount + " of " + all);
         RecoveredDirectory.verify(data, acknowledged);
@@ -74,11 +74,11 @@ final class LostRightsTest {
                 all.size() + " files and folders without rights, each named, " + refusedCount + " starts refused");
     }
 
-    /** Whether nothing was acknowledged in a copy in which {@code one} may not be used; it was named in any case. */
-    private boolean isRefused(Path data, Path one) throws Exception {
+    /** Whether nothing was acknowledged in a copy in which {@code path} may not be used; it was named in any case. */
+    private boolean isRefused(Path data, Path path) throws Exception {
         Path copy = folder.resolve("copy");
         SystemTools.run("cp", "-a", data.toString(), copy.toString());
-        Path denied = copy.resolve(one);
+        Path denied = copy.resolve(path);
         String before = PosixFilePermissions.toString(Files.getPosixFilePermissions(denied));
         AcknowledgedEntries own = acknowledged.copy();
         boolean isRefused;

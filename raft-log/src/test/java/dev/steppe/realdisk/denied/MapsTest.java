@@ -49,7 +49,7 @@ final class MapsTest {
                 long limitBytes = mappedBytes(child.pid()) + time * STEP_BYTES;
                 SystemTools.run("prlimit", "--pid", Long.toString(child.pid()), "--as=" + limitBytes);
                 ExitMessages.verifyNamed(child);
-                namedCount += ExitMessages.sentence(child).contains("Map failed") ? 1 : 0;
+                namedCount += ExitMessages.message(child).contains("Map failed") ? 1 : 0;
             }
             RecoveredDirectory.verify(data, acknowledged);
         }

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes allocations: whole, with their job, and as rows of a list. For one answer, on one thread. */
+/** Writes allocations: whole, with their job, and as rows of a list. For one response, on one thread. */
 public final class AllocationWriter {
     private static final double MILLIONTHS = 1_000_000.0;
 
@@ -246,13 +246,13 @@ public final class AllocationWriter {
         });
     }
 
-    /** Nomad's command reads these members without asking whether they are there. */
+    /** Nomad's command reads these fields without checking whether they are there. */
     private static void completeMounts(JsonNode task) {
-        for (JsonNode one : task.path("VolumeMounts")) {
-            if (one instanceof ObjectNode mount) {
-                MOUNT_DEFAULTS.properties().forEach(member -> {
-                    if (!mount.hasNonNull(member.getKey())) {
-                        mount.set(member.getKey(), member.getValue());
+        for (JsonNode item : task.path("VolumeMounts")) {
+            if (item instanceof ObjectNode mount) {
+                MOUNT_DEFAULTS.properties().forEach(field -> {
+                    if (!mount.hasNonNull(field.getKey())) {
+                        mount.set(field.getKey(), field.getValue());
                     }
                 });
             }

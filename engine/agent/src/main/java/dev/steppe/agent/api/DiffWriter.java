@@ -128,7 +128,7 @@ public final class DiffWriter {
     private static Map<String, JsonNode> byName(@Nullable JsonNode owner, String list) {
         Map<String, JsonNode> named = new TreeMap<>();
         if (owner != null) {
-            owner.path(list).forEach(one -> named.put(one.path("Name").asText(), one));
+            owner.path(list).forEach(item -> named.put(item.path("Name").asText(), item));
         }
         return named;
     }
@@ -206,9 +206,9 @@ public final class DiffWriter {
     private static Map<String, JsonNode> keyed(@Nullable JsonNode list) {
         Map<String, JsonNode> keyed = new LinkedHashMap<>();
         if (list != null) {
-            for (JsonNode one : list) {
-                JsonNode name = one.has("Name") ? one.get("Name") : one.get("Label");
-                keyed.put(name == null || name.asText().isEmpty() ? one.toString() : name.asText(), one);
+            for (JsonNode item : list) {
+                JsonNode name = item.has("Name") ? item.get("Name") : item.get("Label");
+                keyed.put(name == null || name.asText().isEmpty() ? item.toString() : name.asText(), item);
             }
         }
         return keyed;
@@ -229,8 +229,8 @@ public final class DiffWriter {
         List<String> before = texts(old);
         List<String> after = texts(now);
         List<OfField> changes = new ArrayList<>();
-        before.stream().filter(one -> !after.contains(one)).forEach(one -> field(name, one, "", false, changes));
-        after.stream().filter(one -> !before.contains(one)).forEach(one -> field(name, "", one, false, changes));
+        before.stream().filter(text -> !after.contains(text)).forEach(text -> field(name, text, "", false, changes));
+        after.stream().filter(text -> !before.contains(text)).forEach(text -> field(name, "", text, false, changes));
         if (!changes.isEmpty()) {
             String type = before.isEmpty() ? ADDED : after.isEmpty() ? DELETED : EDITED;
             content.objects().add(new OfObject(new Content(changes, List.of()), name, type));
@@ -240,7 +240,7 @@ public final class DiffWriter {
     private static List<String> texts(@Nullable JsonNode list) {
         List<String> texts = new ArrayList<>();
         if (list != null) {
-            list.forEach(one -> texts.add(text(one)));
+            list.forEach(item -> texts.add(text(item)));
         }
         return texts;
     }

@@ -29,7 +29,7 @@ public final class EvaluationLinks {
         this.job = job;
         evaluations = view.evaluationsOfJob(job);
         byEnd = evaluations.stream()
-                .filter(one -> one.status() != Status.CANCELED)
+                .filter(other -> other.status() != Status.CANCELED)
                 .sorted(Comparator.comparingLong(EvaluationLinks::endOf))
                 .toList();
     }
@@ -52,8 +52,8 @@ public final class EvaluationLinks {
         return low == byEnd.size() ? 0 : byEnd.get(low).id();
     }
 
-    private static long endOf(Evaluation one) {
-        return one.status() == Status.PENDING ? Long.MAX_VALUE : one.modifyIndex();
+    private static long endOf(Evaluation other) {
+        return other.status() == Status.PENDING ? Long.MAX_VALUE : other.modifyIndex();
     }
 
     /** The deployment that the evaluation moves on; 0 if there is none, or the evaluation is not planned yet. */
@@ -67,14 +67,14 @@ public final class EvaluationLinks {
             return evaluation.deploymentId();
         }
         long found = 0;
-        for (Deployment one : view.deploymentsOfJob(job)) {
+        for (Deployment other : view.deploymentsOfJob(job)) {
             boolean isStopped =
-                    one.status() == DeploymentStatus.CANCELLED && one.modifyIndex() == evaluation.createIndex();
+                    other.status() == DeploymentStatus.CANCELLED && other.modifyIndex() == evaluation.createIndex();
             boolean isOfVersion = version != null
-                    && one.version().jobVersion() == version.version()
-                    && one.createIndex() <= evaluation.modifyIndex();
+                    && other.version().jobVersion() == version.version()
+                    && other.createIndex() <= evaluation.modifyIndex();
             if (evaluation.trigger() == Trigger.JOB_DEREGISTER ? isStopped : isOfVersion) {
-                found = one.id();
+                found = other.id();
             }
         }
         return found;
@@ -83,9 +83,9 @@ public final class EvaluationLinks {
     /** The version that was current after entry {@code index}; null if it is not kept. */
     @Nullable
     JobVersion versionAt(long index) {
-        for (JobVersion one : view.jobVersions(job)) {
-            if (one.indexes().jobModifyIndex() <= index) {
-                return one;
+        for (JobVersion other : view.jobVersions(job)) {
+            if (other.indexes().jobModifyIndex() <= index) {
+                return other;
             }
         }
         return null;
@@ -93,11 +93,11 @@ public final class EvaluationLinks {
 
     /** The evaluation that waits for what this one could not place; 0 if there is none. */
     long blockedBy(Evaluation evaluation) {
-        for (Evaluation one : evaluations) {
-            if (one.id() != evaluation.id()
-                    && one.trigger() == Trigger.QUEUED_ALLOCS
-                    && one.createIndex() == evaluation.modifyIndex()) {
-                return one.id();
+        for (Evaluation other : evaluations) {
+            if (other.id() != evaluation.id()
+                    && other.trigger() == Trigger.QUEUED_ALLOCS
+                    && other.createIndex() == evaluation.modifyIndex()) {
+                return other.id();
             }
         }
         return 0;
@@ -119,7 +119,7 @@ public final class EvaluationLinks {
     public List<Evaluation> relatedTo(Evaluation evaluation) {
         long blocked = blockedBy(evaluation);
         return evaluations.stream()
-                .filter(one -> one.id() == blocked || blockedBy(one) == evaluation.id())
+                .filter(other -> other.id() == blocked || blockedBy(other) == evaluation.id())
                 .toList();
     }
 }

@@ -39,18 +39,18 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         row.spec().groups().stream().map(TaskGroup::name).forEach(name -> groups.put(name, new Counts()));
         long modifyIndex = row.indexes().modifyIndex();
         boolean isRunning = false;
-        for (Allocation one : view.allocationsOfJob(row.key())) {
-            if (one.origin().jobCreateIndex() == row.indexes().createIndex()) {
-                count(groups.computeIfAbsent(one.slot().group(), unused -> new Counts()), one, view);
-                isRunning |= !one.status().client().isTerminal() && !isStoppedUnstarted(one);
+        for (Allocation allocation : view.allocationsOfJob(row.key())) {
+            if (allocation.origin().jobCreateIndex() == row.indexes().createIndex()) {
+                count(groups.computeIfAbsent(allocation.slot().group(), unused -> new Counts()), allocation, view);
+                isRunning |= !allocation.status().client().isTerminal() && !isStoppedUnstarted(allocation);
             }
-            modifyIndex = Math.max(modifyIndex, ReportedTasks.modifyIndex(view, one));
+            modifyIndex = Math.max(modifyIndex, ReportedTasks.modifyIndex(view, allocation));
         }
         List<Evaluation> evaluations = view.evaluationsOfJob(row.key());
         boolean isPending = false;
-        for (Evaluation one : evaluations) {
-            isPending |= !one.status().isTerminal();
-            modifyIndex = Math.max(modifyIndex, one.modifyIndex());
+        for (Evaluation evaluation : evaluations) {
+            isPending |= !evaluation.status().isTerminal();
+            modifyIndex = Math.max(modifyIndex, evaluation.modifyIndex());
         }
         queued(evaluations, groups);
         boolean isParent = row.spec().lineage().isParent();
@@ -64,29 +64,30 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         return row == null ? 0 : of(view, row).modifyIndex();
     }
 
-    private static boolean isStoppedUnstarted(Allocation one) {
-        return one.isServerTerminal() && one.status().client() == Allocation.ClientStatus.PENDING;
+    private static boolean isStoppedUnstarted(Allocation allocation) {
+        return allocation.isServerTerminal() && allocation.status().client() == Allocation.ClientStatus.PENDING;
     }
 
-    private static void count(Counts counts, Allocation one, StateView view) {
-        switch (ReportedTasks.status(view, one)) {
-            case PENDING -> counts.starting += one.isServerTerminal() ? 0 : 1;
+    private static void count(Counts counts, Allocation allocation, StateView view) {
+        switch (ReportedTasks.status(view, allocation)) {
+            case PENDING -> counts.starting += allocation.isServerTerminal() ? 0 : 1;
             case RUNNING -> counts.running++;
             case COMPLETE -> counts.complete++;
             case FAILED -> counts.failed++;
             case LOST -> counts.lost++;
             case UNKNOWN -> counts.unknown++;
         }
-        if (!one.isTerminal()) {
+        if (!allocation.isTerminal()) {
             counts.placed++;
-            counts.healthy += one.status().health() == Allocation.Health.HEALTHY ? 1 : 0;
-            counts.unhealthy += one.status().health() == Allocation.Health.UNHEALTHY ? 1 : 0;
+            counts.healthy += allocation.status().health() == Allocation.Health.HEALTHY ? 1 : 0;
+            counts.unhealthy += allocation.status().health() == Allocation.Health.UNHEALTHY ? 1 : 0;
         }
     }
 
     /** A blocked evaluation waits for what the newest evaluation with failures could not place. */
     private static void queued(List<Evaluation> evaluations, SortedMap<String, Counts> groups) {
-        boolean isBlocked = evaluations.stream().anyMatch(one -> one.status() == Evaluation.Status.BLOCKED);
+        boolean isBlocked =
+                evaluations.stream().anyMatch(evaluation -> evaluation.status() == Evaluation.Status.BLOCKED);
         for (int i = evaluations.size() - 1; isBlocked && i >= 0; i--) {
             List<GroupFailure> failures = evaluations.get(i).failures();
             if (!failures.isEmpty()) {

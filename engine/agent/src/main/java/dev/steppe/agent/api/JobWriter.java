@@ -77,7 +77,7 @@ public final class JobWriter {
         try {
             return (ObjectNode) EXACT_NUMBERS.readTree(JobDocumentWriter.write(job));
         } catch (OperatingFault unreadable) {
-            // Stored by an embedder whose uninterpreted members are no JSON: shown without them.
+            // Stored by an embedder whose uninterpreted fields are no JSON: shown without them.
             return specification(job.toBuilder()
                     .opaque(Opaque.NONE)
                     .groups(job.groups().stream()

@@ -52,7 +52,7 @@ public record AgentConfig(
      * @param members the first servers of the region
      * @param listening where this server listens
      * @param others the other regions, by name
-     * @param variablesKeyFile the keys of the region's variables; null for the usual file in the data directory
+     * @param variablesKeyFile the keys of the region's variables; null for the default file in the data directory
      * @param isJoining whether it was added to a region that runs; {@code members} are then those of now, and itself
      * @param plannerCount planners that run in parallel while this server leads
      * @param watcher the plugin that rolls jobs out over regions

@@ -142,7 +142,7 @@ public final class AgentConfigReader {
         agentFiles.add(Path.of(directory));
         Client client = new ClientSection(root, addresses).read(server, tls, agentFiles);
         if (client == null && !root.section("server").flag("enabled", false)) {
-            sources.breach("the agent is neither a server nor a client: set server.enabled or client.enabled");
+            sources.violation("the agent is neither a server nor a client: set server.enabled or client.enabled");
         }
         Limits limits = limits(root.section("limits"));
         System.Logger.Level logLevel = logLevel();
@@ -169,12 +169,12 @@ public final class AgentConfigReader {
     }
 
     private static Limits limits(ConfigSection section) {
-        Limits usual = Limits.DEFAULT;
+        Limits defaults = Limits.DEFAULT;
         return new Limits(
-                section.whole("rpc_max_conns", 1, CONNECTIONS_MAX, usual.linksMax()),
-                perClient(section, "rpc_max_conns_per_client", usual.linksPerAddressMax()),
-                section.whole("http_max_conns", 1, CONNECTIONS_MAX, usual.httpMax()),
-                perClient(section, "http_max_conns_per_client", usual.httpPerAddressMax()));
+                section.whole("rpc_max_conns", 1, CONNECTIONS_MAX, defaults.linksMax()),
+                perClient(section, "rpc_max_conns_per_client", defaults.linksPerAddressMax()),
+                section.whole("http_max_conns", 1, CONNECTIONS_MAX, defaults.httpMax()),
+                perClient(section, "http_max_conns_per_client", defaults.httpPerAddressMax()));
     }
 
     /** With 0, only the limit of all clients together holds. */
@@ -361,7 +361,7 @@ public final class AgentConfigReader {
     private SortedMap<Integer, HostAddress> members(ConfigSection section) {
         SortedMap<Integer, HostAddress> members = new TreeMap<>();
         section.textMap(MEMBERS).forEach((key, text) -> {
-            boolean isId = key.length() <= 3 && !key.isEmpty() && key.chars().allMatch(one -> one >= '0' && one <= '9');
+            boolean isId = key.length() <= 3 && !key.isEmpty() && key.chars().allMatch(c -> c >= '0' && c <= '9');
             int id = isId ? Integer.parseInt(key) : 0;
             HostAddress address = addresses.server(section, MEMBERS, text, RPC_PORT);
             if (id < 1 || id > MEMBER_MAX) {

@@ -147,7 +147,7 @@ final class ConfigSection {
 
     /** Records that this section, which a file has, is wrong. */
     void problem(String message) {
-        sources.breach(layers.get(layers.size() - 1).source() + ": " + path + " " + message);
+        sources.violation(layers.get(layers.size() - 1).source() + ": " + path + " " + message);
     }
 
     /** Whether {@link #problem} was called for the setting {@code name}, or one inside it. */
@@ -184,20 +184,20 @@ final class ConfigSection {
         return sections;
     }
 
-    /** Records that the setting {@code name} is wrong; the sentence goes on after its path. */
-    void problem(String name, String breach) {
+    /** Records that the setting {@code name} is wrong; the message goes on after its path. */
+    void problem(String name, String violation) {
         sources.refuse(pathOf(name));
         DirectSetting override = sources.override(pathOf(name), name);
         if (override != null) {
-            override.section().problem(name, breach);
+            override.section().problem(name, violation);
             return;
         }
         for (int i = layers.size() - 1; i >= 0; i--) {
             if (layers.get(i).has(name)) {
-                layers.get(i).problem(name, breach);
+                layers.get(i).problem(name, violation);
                 return;
             }
         }
-        sources.breach(pathOf(name) + " " + breach);
+        sources.violation(pathOf(name) + " " + violation);
     }
 }

@@ -29,7 +29,7 @@ final class ConfigSources {
     private final Map<String, String> options;
     private final Map<String, DirectSetting> overrides = new LinkedHashMap<>();
     private final Map<String, Setting> settings = new LinkedHashMap<>();
-    private final List<String> breaches = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
     private final Set<String> refusedPaths = new TreeSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -81,9 +81,9 @@ final class ConfigSources {
         settings.put(setting.path(), setting);
     }
 
-    /** Records a breach that no single place in a file stands for. */
-    void breach(String sentence) {
-        breaches.add(sentence);
+    /** Records a violation that no single place in a file stands for. */
+    void violation(String message) {
+        violations.add(message);
     }
 
     /** Whether the setting at {@code path}, or one inside it, was read. */
@@ -119,12 +119,12 @@ final class ConfigSources {
         return List.copyOf(settings.values());
     }
 
-    /** What is wrong, a sentence each; after the last setting was read. */
+    /** What is wrong, one message each; after the last setting was read. */
     List<String> problems() {
         List<String> all = new ArrayList<>();
         files.forEach(file -> file.problems().stream().map(HclProblem::text).forEach(all::add));
         for (DirectSetting override : overrides.values()) {
-            override.document().problems().forEach(one -> all.add(override.source() + ": " + one.message()));
+            override.document().problems().forEach(problem -> all.add(override.source() + ": " + problem.message()));
         }
         for (Entry<String, String> option : options.entrySet()) {
             if (!settings.containsKey(option.getKey())) {
@@ -132,7 +132,7 @@ final class ConfigSources {
                         + NearestName.advice(option.getKey(), settings.keySet(), "see steppe config explain"));
             }
         }
-        all.addAll(breaches);
+        all.addAll(violations);
         return all.stream().distinct().toList();
     }
 }

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a request or an answer. Not copied: whoever makes it gives them away. */
+/** The bytes of a request or a response. Not copied: whoever makes it gives them away. */
 public final class Content {
     public static final Content NONE = new Content(new byte[0]);
 
@@ -47,7 +47,7 @@ public final class Content {
 
     /**
      * The bytes outside the heap, from where connections send them without copies of their own; null for what is small
-     * or was not asked for before. An answer may be on its way to thousands of clients.
+     * or was not requested before. A response may be on its way to thousands of clients.
      */
     @Nullable
     ByteBuffer outside() {

@@ -7,9 +7,9 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.http.HttpStatus.SWITCHING_PROTOCOLS;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.download.ResponseStream;
@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Passes requests on to other agents, and their answers back, also those without an end. Any thread. */
+/** Passes requests on to other agents, and their responses back, also those without an end. Any thread. */
 public final class HttpForwarder {
     /** Marks a request that was passed on; it is not passed on again. */
     static final String HEADER = "X-Steppe-Forwarded";
@@ -83,18 +83,19 @@ public final class HttpForwarder {
     /** Sends the request to the agent at {@code address}, {@code HOST:PORT}. */
     public void forward(String address, Request request, Exchange exchange) {
         if (exchange.client() != null) { // The other agent would see the certificate of this one.
-            exchange.answer(Answer.text(FORBIDDEN, "the request of a client is not passed on: send it to " + address));
+            exchange.respond(
+                    Response.text(FORBIDDEN, "the request of a client is not passed on: send it to " + address));
             return;
         }
         if (request.isForwarded()) {
-            exchange.answer(Answer.text(
+            exchange.respond(Response.text(
                     ERROR,
                     "the request was passed on already: " + address
                             + " should answer it, so the addresses of these agents do not fit together"));
             return;
         }
         if (!isPermitted(address)) {
-            exchange.answer(Answer.text(
+            exchange.respond(Response.text(
                     BAD_GATEWAY, "nothing is passed on to " + address + ": without TLS, agents are on this machine"));
             return;
         }
@@ -122,7 +123,7 @@ public final class HttpForwarder {
                 .onSuccess(remote -> {
                     if (hasTls && !HttpTls.mayAnswer(remote, uri)) {
                         remote.close();
-                        exchange.answer(Answer.text(BAD_GATEWAY, wrongCertificate(address)));
+                        exchange.respond(Response.text(BAD_GATEWAY, wrongCertificate(address)));
                         return;
                     }
                     remote.pause();
@@ -143,7 +144,8 @@ public final class HttpForwarder {
     private static void refuseSocket(String address, Throwable fault, Exchange exchange) {
         if (fault instanceof UpgradeRejectedException refusal && refusal.getStatus() != SWITCHING_PROTOCOLS) {
             Buffer body = refusal.getBody();
-            exchange.answer(Answer.text(refusal.getStatus(), body == null ? "refused by " + address : body.toString()));
+            exchange.respond(
+                    Response.text(refusal.getStatus(), body == null ? "refused by " + address : body.toString()));
         } else {
             refuse(address, fault, exchange);
         }
@@ -186,8 +188,8 @@ public final class HttpForwarder {
     }
 
     /**
-     * Sends a request without a body to the agent at {@code address}, and returns the answer, which is null if it is no
-     * JSON. Fails if that refuses it, or does not answer.
+     * Sends a request without a body to the agent at {@code address}, and returns the response, which is null if it is
+     * no JSON. Fails if that refuses it, or does not answer.
      */
     public CompletionStage<@Nullable JsonNode> change(String address, String method, String path) {
         if (!isPermitted(address)) {
@@ -218,7 +220,7 @@ public final class HttpForwarder {
         boolean hasPort = port.length() < address.length() - 1
                 && !port.isEmpty()
                 && port.length() <= 5
-                && port.chars().allMatch(one -> one >= '0' && one <= '9');
+                && port.chars().allMatch(c -> c >= '0' && c <= '9');
         return hasPort && (hasTls || LoopbackGuard.isLoopback(address));
     }
 
@@ -235,7 +237,7 @@ public final class HttpForwarder {
     private void send(String address, HttpClientRequest sent, Request request, Exchange exchange) {
         if (hasTls && !HttpTls.mayAnswer(sent.connection(), request.path())) {
             sent.reset();
-            exchange.answer(Answer.text(BAD_GATEWAY, wrongCertificate(address)));
+            exchange.respond(Response.text(BAD_GATEWAY, wrongCertificate(address)));
             return;
         }
         exchange.onClosed(sent::reset);
@@ -264,7 +266,7 @@ public final class HttpForwarder {
     }
 
     private static void refuse(String address, Throwable fault, Exchange exchange) {
-        exchange.answer(Answer.text(
+        exchange.respond(Response.text(
                 BAD_GATEWAY, "the agent at " + address + " cannot be reached (" + fault.getMessage() + "): start it"));
     }
 
@@ -287,11 +289,11 @@ public final class HttpForwarder {
         }
         response.body()
                 .onFailure(fault -> refuse(address, fault, exchange))
-                .onSuccess(body -> exchange.answer(new Answer(
+                .onSuccess(body -> exchange.respond(new Response(
                         response.statusCode(), type == null ? "" : type, headers, Content.of(body.getBytes()))));
     }
 
-    /** The other agent waits while whoever asked reads too slowly. */
+    /** The other agent waits while the caller reads too slowly. */
     private static void relay(HttpClientResponse response, Stream stream) {
         Context loop = Objects.requireNonNull(Vertx.currentContext());
         response.handler(piece -> {

@@ -28,7 +28,7 @@ public interface HttpServer extends AutoCloseable {
      * @param path as sent, with {@code %} escapes
      * @param query as sent; empty if there is none
      * @param origin page from which a browser sent it; null if it is no browser
-     * @param host the host that the client asked for, with its port
+     * @param host the host that the client requested, with its port
      * @param isForwarded whether another agent has passed it on
      */
     record Request(
@@ -40,26 +40,26 @@ public interface HttpServer extends AutoCloseable {
             boolean isForwarded,
             Content body) {}
 
-    /** A whole answer. */
-    record Answer(int status, String contentType, Map<String, String> headers, Content body) {
+    /** A whole response. */
+    record Response(int status, String contentType, Map<String, String> headers, Content body) {
         public static final String TEXT = "text/plain; charset=utf-8";
 
-        public static Answer text(int status, String message) {
-            return new Answer(status, TEXT, Map.of(), Content.of(message));
+        public static Response text(int status, String message) {
+            return new Response(status, TEXT, Map.of(), Content.of(message));
         }
     }
 
-    /** Where the answer to one request goes. Any thread. */
+    /** Where the response to one request goes. Any thread. */
     interface Exchange {
-        /** Sends the answer; may be called once, without effect if the client is gone. */
-        void answer(Answer answer);
+        /** Sends the response; may be called once, without effect if the client is gone. */
+        void respond(Response response);
 
-        /** Begins an answer that has no end. */
+        /** Begins a response that has no end. */
         default Stream stream(String contentType) {
             return stream(contentType, Map.of());
         }
 
-        /** Begins an answer with status 200 that is sent piece by piece; {@code headers} may have its length. */
+        /** Begins a response with status 200 that is sent piece by piece; {@code headers} may have its length. */
         Stream stream(String contentType, Map<String, String> headers);
 
         /** The body of a request that is too large to be collected; null if the body is in the request. */
@@ -71,10 +71,10 @@ public interface HttpServer extends AutoCloseable {
             return null;
         }
 
-        /** Whether the client asked for a WebSocket. */
+        /** Whether the client requested a WebSocket. */
         boolean isUpgrade();
 
-        /** Goes on as a WebSocket, if the client asked for one. Completes when it is open, or the client is gone. */
+        /** Goes on as a WebSocket, if the client requested one. Completes when it is open, or the client is gone. */
         CompletionStage<Socket> socket(SocketReceiver receiver);
 
         /** Calls {@code closed} if the client goes away before it was answered, or when a stream ends. */
@@ -87,7 +87,7 @@ public interface HttpServer extends AutoCloseable {
         CompletionStage<Content> next();
     }
 
-    /** An answer that is written piece by piece. Any thread. */
+    /** A response that is written piece by piece. Any thread. */
     interface Stream {
         /** Sends {@code piece}; false if the client reads too slowly, and it was not sent. */
         boolean write(Content piece);

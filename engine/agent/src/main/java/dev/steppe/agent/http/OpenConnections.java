@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Counts the open connections of the API, and refuses those beyond its limits. Any thread. */
 public final class OpenConnections {
-    /** Refused connections that may wait for their answer; more are closed without one. */
+    /** Refused connections that may wait for their response; more are closed without one. */
     private static final int REFUSED_MAX = 100;
 
     private final int most;
@@ -42,7 +42,7 @@ public final class OpenConnections {
             System.getLogger("dev.steppe")
                     .log(
                             System.Logger.Level.WARNING,
-                            "the HTTP API refuses connections, such as one from " + address + ": " + sentence()
+                            "the HTTP API refuses connections, such as one from " + address + ": " + message()
                                     + ". Further refusals are not logged while they go on");
         }
         return refusedCount.incrementAndGet() <= REFUSED_MAX ? Verdict.REFUSED : Verdict.CLOSED;
@@ -58,7 +58,7 @@ public final class OpenConnections {
     }
 
     /** The limits, for people. */
-    String sentence() {
+    String message() {
         return "at most " + most + " connections are open at a time, " + perAddressMost
                 + " of them from one address (limits.http_max_conns, limits.http_max_conns_per_client)";
     }

@@ -2,14 +2,14 @@ package dev.steppe.agent.http;
 
 import java.util.List;
 
-/** Ends the handling of a request with an error. The message is the whole answer. */
+/** Ends the handling of a request with an error. The message is the whole response. */
 public final class RequestRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int status;
 
-    public RequestRefused(int status, String sentence) {
-        super(sentence, null, false, false);
+    public RequestRefused(int status, String message) {
+        super(message, null, false, false);
         this.status = status;
     }
 
@@ -25,7 +25,7 @@ public final class RequestRefused extends RuntimeException {
         return status;
     }
 
-    public String sentence() {
+    public String message() {
         return String.valueOf(getMessage());
     }
 }

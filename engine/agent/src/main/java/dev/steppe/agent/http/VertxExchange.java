@@ -3,8 +3,8 @@ package dev.steppe.agent.http;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.access.Principal;
-import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.HttpServer.Socket;
 import dev.steppe.agent.http.HttpServer.SocketReceiver;
 import dev.steppe.agent.http.HttpServer.Stream;
@@ -40,7 +40,7 @@ final class VertxExchange implements Exchange, Stream {
     private static final int WRITE_BYTES = 1 << 10;
     /** A stream is full while this much is unsent. */
     private static final int UNSENT_MAX_BYTES = 256 << 10;
-    /** How long a request whose client is gone keeps its lease, should no answer come. */
+    /** How long a request whose client is gone keeps its lease, should no response come. */
     private static final long ORPHAN_MAX_MS = 60_000;
 
     private final HttpServerRequest request;
@@ -112,19 +112,19 @@ final class VertxExchange implements Exchange, Stream {
     }
 
     @Override
-    public void answer(Answer answer) {
+    public void respond(Response response) {
         if (!answered.compareAndSet(false, true)) {
             return;
         }
-        if (Vertx.currentContext() == context) { // A known answer: the request was read by this very call.
-            respond(answer);
+        if (Vertx.currentContext() == context) { // A known response: the request was read by this very call.
+            deliver(response);
         } else {
-            onLoop(() -> respond(answer));
+            onLoop(() -> deliver(response));
         }
     }
 
-    void answerAndClose(int status, String message) {
-        answer(new Answer(status, "text/plain; charset=utf-8", Map.of("Connection", "close"), Content.of(message)));
+    void respondAndClose(int status, String message) {
+        respond(new Response(status, "text/plain; charset=utf-8", Map.of("Connection", "close"), Content.of(message)));
     }
 
     /** Ends the exchange for want of memory: with {@code message} if nothing was sent yet. */
@@ -132,7 +132,7 @@ final class VertxExchange implements Exchange, Stream {
         if (isAnswered()) {
             disconnect();
         } else {
-            answerAndClose(UNAVAILABLE, message);
+            respondAndClose(UNAVAILABLE, message);
         }
         closed();
     }
@@ -146,26 +146,26 @@ final class VertxExchange implements Exchange, Stream {
         }
     }
 
-    private void respond(Answer answer) {
+    private void deliver(Response reply) {
         releaseRequest();
         if (response.closed()) {
             return;
         }
-        Content body = answer.body();
+        Content body = reply.body();
         int length = body.bytes().length;
         boolean isLarge = length > PIECE_MAX_BYTES;
         Lease lease = isLarge ? budget.lease(body, this::disconnect) : budget.lease(this::disconnect);
         if (!lease.resize(WRITE_BYTES + Math.min(length, PIECE_MAX_BYTES))) {
             // Only a large one: small leases of responses can always be revoked, so there is room for the refusal.
-            respond(Answer.text(
+            deliver(Response.text(
                     UNAVAILABLE, "the server has no memory for this response while it sends others: try again"));
             return;
         }
-        response.setStatusCode(answer.status());
-        if (!answer.contentType().isEmpty()) {
-            response.putHeader("Content-Type", answer.contentType());
+        response.setStatusCode(reply.status());
+        if (!reply.contentType().isEmpty()) {
+            response.putHeader("Content-Type", reply.contentType());
         }
-        answer.headers().forEach(response::putHeader);
+        reply.headers().forEach(response::putHeader);
         if (isLarge) {
             response.putHeader("Content-Length", Integer.toString(length));
         }

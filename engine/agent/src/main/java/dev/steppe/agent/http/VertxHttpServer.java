@@ -23,11 +23,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** An {@link HttpServer} of Vert.x. Its event loops read requests and write answers, and never compute one. */
+/** An {@link HttpServer} of Vert.x. Its event loops read requests and write responses, and never compute one. */
 public final class VertxHttpServer implements HttpServer {
     public static final String HOST = "127.0.0.1";
     private static final int EVENT_LOOPS = 2;
-    /** Longer than the longest held read. */
+    /** Longer than the longest blocking query. */
     private static final int IDLE_MAX_SECONDS = 600;
 
     private static final long CLOSE_WAIT_SECONDS = 10;
@@ -95,11 +95,11 @@ public final class VertxHttpServer implements HttpServer {
         io.vertx.core.http.HttpServer server = loops.createHttpServer(options).requestHandler(request -> {
             VertxExchange exchange = new VertxExchange(request, loops.getOrCreateContext(), binding.responses());
             if (refused.contains(request.connection())) {
-                exchange.answerAndClose(TOO_MANY_REQUESTS, connections.sentence() + ": close one, and try again");
+                exchange.respondAndClose(TOO_MANY_REQUESTS, connections.message() + ": close one, and try again");
             } else if (tls == null || isAuthorized(request, exchange)) {
                 new VertxRequestReader(request, exchange, binding.requests(), binding.bodyMaxBytes(), handler).start();
             } else {
-                exchange.answerAndClose(
+                exchange.respondAndClose(
                         FORBIDDEN, "the certificate of a client may not use this API: use one of an operator");
             }
         });

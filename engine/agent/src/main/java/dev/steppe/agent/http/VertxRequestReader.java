@@ -125,12 +125,12 @@ final class VertxRequestReader {
 
     private void refuseAsTooLarge(String limit) {
         body = EMPTY;
-        exchange.answerAndClose(TOO_LARGE, "the request has more than " + limit + ": send less at once");
+        exchange.respondAndClose(TOO_LARGE, "the request has more than " + limit + ": send less at once");
     }
 
     private static long parsedHeadBytes(HttpServerRequest request) {
         String uri = request.uri();
-        long bytes = 4L * uri.length(); // As sent, as path and query, decoded, and as the key of a shared answer.
+        long bytes = 4L * uri.length(); // As sent, as path and query, decoded, and as the key of a shared response.
         for (int at = uri.indexOf('&'); at >= 0; at = uri.indexOf('&', at + 1)) {
             bytes += VALUE_BYTES;
         }

@@ -103,13 +103,13 @@ public final class AgentLog {
     /** What others wrote must not look like another line, nor steer a terminal. */
     private static String plain(String text) {
         StringBuilder plain = new StringBuilder(text.length());
-        text.codePoints().forEach(one -> {
-            if (one == '\n') {
+        text.codePoints().forEach(codePoint -> {
+            if (codePoint == '\n') {
                 plain.append("\\n");
-            } else if (Character.isISOControl(one)) {
-                plain.append(String.format(Locale.ROOT, "\\u%04x", one));
+            } else if (Character.isISOControl(codePoint)) {
+                plain.append(String.format(Locale.ROOT, "\\u%04x", codePoint));
             } else {
-                plain.appendCodePoint(one);
+                plain.appendCodePoint(codePoint);
             }
         });
         return plain.toString();

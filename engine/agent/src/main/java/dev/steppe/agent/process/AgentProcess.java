@@ -28,7 +28,7 @@ public final class AgentProcess implements AutoCloseable {
 
     private AgentProcess() {}
 
-    /** Starts what {@code config} asks for. Returns before the agent has found the other servers. */
+    /** Starts the roles that {@code config} enables. Returns before the agent has found the other servers. */
     public static AgentProcess start(AgentConfig config, ServerWorld world) throws OperatingFault {
         AgentProcess agent = new AgentProcess();
         try {
@@ -99,8 +99,8 @@ public final class AgentProcess implements AutoCloseable {
      * be read stays as it was, and the fault names it.
      */
     public void renewCertificates() throws OperatingFault {
-        for (TlsCredentials one : credentials) {
-            one.reload();
+        for (TlsCredentials identity : credentials) {
+            identity.reload();
         }
         if (api != null) {
             api.renewCertificates();

@@ -39,8 +39,8 @@ record ClientAccess(String region, MachineClient machine, StateView view) implem
     }
 
     @Override
-    public void ask(LongFunction<Ask> ask, Consumer<Answer> answered) {
-        answered.accept(new GatewayMessage.Busy(0));
+    public void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
+        onResponse.accept(new GatewayMessage.Busy(0));
     }
 
     @Override

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The client of an agent, with its connections. Closing it leaves the tasks running. */
 final class ClientRole implements AutoCloseable {
-    private static final long PATIENCE_MS = 30_000;
+    private static final long TIMEOUT_MS = 30_000;
 
     private final MachineClient machine;
     private final TcpLoops loops;
@@ -67,7 +67,7 @@ final class ClientRole implements AutoCloseable {
                     new RefusalLog());
             KnownServers known = new KnownServers(directory.resolve("servers"));
             GatewayClient servers = GatewayClient.of(
-                    "client", known.with(own.servers()), transport, world.clock(), PATIENCE_MS, known::keep);
+                    "client", known.with(own.servers()), transport, world.clock(), TIMEOUT_MS, known::keep);
             ClientSession session = new ClientSession(servers, world.clock(), System.err::println);
             MachineClient machine = MachineClient.open(
                     new ClientConfig(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 record ClusterChoice(RegionClusterIds ids, AgentConfig.Server own, ServerDirectory directory) {
     /** A machine that is switched off delays the start of the others by this much. */
     private static final long SURVEY_MS = 2_000;
-    /** An empty directory is bound to its id for good, so a slow answer is worth waiting for. */
+    /** An empty directory is bound to its id for good, so a slow response is worth waiting for. */
     private static final long FIRST_SURVEY_MS = 10_000;
 
     /**

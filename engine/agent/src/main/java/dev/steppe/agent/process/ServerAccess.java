@@ -83,8 +83,8 @@ public final class ServerAccess implements RegionAccess {
     }
 
     @Override
-    public void ask(LongFunction<Ask> ask, Consumer<Answer> answered) {
-        CompletableFuture<Void> unused = server.request(ask).thenAccept(answered);
+    public void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
+        CompletableFuture<Void> unused = server.request(request).thenAccept(onResponse);
     }
 
     @Override

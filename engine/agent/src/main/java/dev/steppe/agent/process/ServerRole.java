@@ -6,7 +6,7 @@ import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess.OtherRegion;
 import dev.steppe.agent.state.RegionAccess.Places;
-import dev.steppe.agent.variable.TaskVariables;
+import dev.steppe.agent.variable.TaskVariableReader;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.Member;
@@ -59,7 +59,7 @@ final class ServerRole implements AutoCloseable {
             server = RegionServer.open(
                     serverOf(config, own, directory, clusterId),
                     world.with(network, view -> views.accept(view))
-                            .with(new TaskVariables(keys(config, own)))
+                            .with(new TaskVariableReader(keys(config, own)))
                             .withDeclaredNamespaces());
         } catch (OperatingFault | RuntimeException fault) {
             closeLoops();
@@ -150,8 +150,10 @@ final class ServerRole implements AutoCloseable {
         if (named != null) {
             return VariableKeys.shared(named);
         }
-        Path usual = config.directory().resolve(VariableKeys.FILE_NAME);
-        return own == null || own.members().size() > 1 ? VariableKeys.shared(usual) : VariableKeys.own(usual);
+        Path defaultPath = config.directory().resolve(VariableKeys.FILE_NAME);
+        return own == null || own.members().size() > 1
+                ? VariableKeys.shared(defaultPath)
+                : VariableKeys.own(defaultPath);
     }
 
     /** Whether a leader is known, so that requests are taken. */

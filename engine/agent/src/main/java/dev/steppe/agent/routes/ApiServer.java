@@ -9,9 +9,9 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.HttpForwarder;
 import dev.steppe.agent.http.HttpServer;
-import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.HttpTls;
 import dev.steppe.agent.http.LoopbackGuard;
 import dev.steppe.agent.http.MemoryBudget;
@@ -20,22 +20,22 @@ import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.http.VertxHttpServer;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.InputCheck;
+import dev.steppe.agent.routing.ReadDispatcher;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Endpoint;
 import dev.steppe.agent.routing.RouteTable;
-import dev.steppe.agent.routing.StateReads;
+import dev.steppe.agent.state.BlockingQueries;
 import dev.steppe.agent.state.FeedExecutor;
-import dev.steppe.agent.state.HeldReads;
 import dev.steppe.agent.state.ReadBarrier;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RegionFeed;
 import dev.steppe.agent.state.Regions;
+import dev.steppe.agent.state.ResponseCache;
 import dev.steppe.agent.state.ServerAddresses;
-import dev.steppe.agent.state.SharedAnswers;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.download.ResponseStream;
@@ -86,7 +86,7 @@ public final class ApiServer implements AutoCloseable {
     private final Vertx loops = VertxHttpServer.loops();
     private final @Nullable HttpTls tls;
     private final HttpForwarder forwarder;
-    private final StateReads reads;
+    private final ReadDispatcher reads;
     private final Regions regions;
     private final RouteTable routes;
     private final OpenConnections connections;
@@ -104,15 +104,15 @@ public final class ApiServer implements AutoCloseable {
         certificates = options.certificates();
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
         forwarder = new HttpForwarder(loops, tls);
-        reads = new StateReads(forwarder, (exchanges, work) -> compute(workers, exchanges, work));
+        reads = new ReadDispatcher(forwarder, (exchanges, work) -> compute(workers, exchanges, work));
         AtomicInteger freeReads = new AtomicInteger(HELD_MAX);
         List<Region> followed = new ArrayList<>();
         for (RegionAccess access : accesses) {
-            HeldReads heldReads = new HeldReads(feeds, freeReads, reads::wake);
-            RegionFeed feed = new RegionFeed(access, feeds, wallClock, heldReads);
+            BlockingQueries blockingQueries = new BlockingQueries(feeds, freeReads, reads::wake);
+            RegionFeed feed = new RegionFeed(access, feeds, wallClock, blockingQueries);
             access.onViews(feed::onView);
-            followed.add(
-                    new Region(access, feed, new ReadBarrier(access, feed), heldReads, new SharedAnswers(), workers));
+            followed.add(new Region(
+                    access, feed, new ReadBarrier(access, feed), blockingQueries, new ResponseCache(), workers));
         }
         regions = new Regions(followed, forwarder, tls != null);
         for (Region region : followed) {
@@ -170,14 +170,14 @@ public final class ApiServer implements AutoCloseable {
                 tls,
                 connections,
                 (request, exchange) -> {
-                    Answer known = isAllowed(request) ? StateReads.known(own, request) : null;
+                    Response known = isAllowed(request) ? ReadDispatcher.known(own, request) : null;
                     if (known == null) {
                         if (workers.getQueue().size() > WORKERS) {
-                            own.answers().onBacklog(System.nanoTime());
+                            own.responseCache().onBacklog(System.nanoTime());
                         }
                         compute(executorFor(request), List.of(exchange), () -> handle(own, request, exchange));
                     } else {
-                        exchange.answer(known);
+                        exchange.respond(known);
                     }
                 });
         servers.put(region, server);
@@ -189,7 +189,7 @@ public final class ApiServer implements AutoCloseable {
         return forwarder.download(source.address(), ApiPaths.snapshotPath(new PublicIds(region).text(source.id())));
     }
 
-    /** Ends every connection, held read and thread. */
+    /** Ends every connection, blocking query and thread. */
     @Override
     public void close() {
         servers.values().forEach(HttpServer::close);
@@ -205,13 +205,13 @@ public final class ApiServer implements AutoCloseable {
         return bodyBytes > MemoryBudget.SMALL_MAX_BYTES ? largeBodies : workers;
     }
 
-    /** Computes answers on {@code executor}, or refuses the requests if too many wait. */
+    /** Computes responses on {@code executor}, or refuses the requests if too many wait. */
     private static void compute(Executor executor, List<Exchange> exchanges, Runnable work) {
         try {
             executor.execute(work);
         } catch (RejectedExecutionException full) {
-            Answer refusal = Answer.text(UNAVAILABLE, "the server is busy: try again");
-            exchanges.forEach(one -> one.answer(refusal));
+            Response refusal = Response.text(UNAVAILABLE, "the server is busy: try again");
+            exchanges.forEach(exchange -> exchange.respond(refusal));
         }
     }
 
@@ -231,14 +231,14 @@ public final class ApiServer implements AutoCloseable {
             RouteTable.Match match = routes.find(request.method(), request.path());
             Route route = match.route();
             if (route == null) {
-                exchange.answer(
+                exchange.respond(
                         match.isKnown()
-                                ? Answer.text(METHOD_NOT_ALLOWED, "Invalid method")
+                                ? Response.text(METHOD_NOT_ALLOWED, "Invalid method")
                                 : UnservedRoutes.response(request.path()));
                 return;
             }
             if (route.endpoint() instanceof Route.Unserved) {
-                exchange.answer(UnservedRoutes.response(route));
+                exchange.respond(UnservedRoutes.response(route));
                 return;
             }
             InputCheck.Passed passed =
@@ -269,33 +269,36 @@ public final class ApiServer implements AutoCloseable {
                     ? TaskRoutes.remoteAddress(call)
                     : route.path().equals(ApiPaths.MONITOR) ? MonitorRoute.remoteAddress(call) : "";
             if (address.isEmpty()) {
-                answer(route.endpoint(), call, passed.warnings(), request, exchange);
+                respond(route.endpoint(), call, passed.warnings(), request, exchange);
             } else {
                 forwarder.forward(address, request, exchange);
             }
         } catch (ServedElsewhere elsewhere) {
             forwarder.forward(elsewhere.address(), request, exchange);
         } catch (RuntimeException | StackOverflowError fault) {
-            exchange.answer(Answers.refusal(fault));
+            exchange.respond(Responses.refusal(fault));
         }
     }
 
-    private void answer(Endpoint endpoint, Call call, List<String> warnings, Request request, Exchange exchange) {
+    private void respond(Endpoint endpoint, Call call, List<String> warnings, Request request, Exchange exchange) {
         if (endpoint instanceof Route.Read read) {
-            reads.answer(read, call, request, exchange);
+            reads.respond(read, call, request, exchange);
         } else if (endpoint instanceof Route.Report report) {
-            exchange.answer(Answers.json(OK, report.report().apply(call), call.query(), Map.of()));
+            exchange.respond(Responses.json(OK, report.report().apply(call), call.query(), Map.of()));
         } else if (endpoint instanceof Route.Whole whole) {
-            exchange.answer(whole.answer().apply(call));
+            exchange.respond(whole.response().apply(call));
         } else if (endpoint instanceof Route.Later later) {
-            later.answer()
+            later.response()
                     .apply(call)
-                    .whenComplete((answer, fault) -> exchange.answer(fault == null ? answer : Answers.refusal(fault)));
+                    .whenComplete(
+                            (response, fault) -> exchange.respond(fault == null ? response : Responses.refusal(fault)));
         } else if (endpoint instanceof Route.Write write) {
             write.write()
                     .apply(call)
-                    .whenComplete((written, fault) -> exchange.answer(
-                            fault == null ? Answers.written(written, call.query(), warnings) : Answers.refusal(fault)));
+                    .whenComplete((written, fault) -> exchange.respond(
+                            fault == null
+                                    ? Responses.written(written, call.query(), warnings)
+                                    : Responses.refusal(fault)));
         } else if (endpoint instanceof Route.Streaming streaming) {
             streaming.start().begin(call, exchange);
         }

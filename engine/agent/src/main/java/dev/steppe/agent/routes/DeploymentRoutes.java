@@ -178,7 +178,8 @@ final class DeploymentRoutes {
             throw new RequestRefused(
                     ERROR, "a newer deployment of job " + row.job().id() + " is open: name that one");
         }
-        return written(call, row, call.region().ask(requestId -> new GatewayMessage.Steer(requestId, row.job(), verb)));
+        return written(
+                call, row, call.region().request(requestId -> new GatewayMessage.Steer(requestId, row.job(), verb)));
     }
 
     private static CompletionStage<Written> fail(Call call) {
@@ -206,7 +207,7 @@ final class DeploymentRoutes {
         List<String> groups = new ArrayList<>();
         JsonNode body = call.optionalJson();
         if (!body.path("All").asBoolean()) {
-            body.path("Groups").forEach(one -> groups.add(one.asText()));
+            body.path("Groups").forEach(group -> groups.add(group.asText()));
         }
         return written(call, row, call.region().propose(new Command.PromoteDeployment(row.id(), groups)));
     }

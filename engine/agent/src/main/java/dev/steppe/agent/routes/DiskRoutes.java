@@ -12,8 +12,8 @@ import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.NodeClient;
@@ -132,7 +132,7 @@ final class DiskRoutes {
                 .whenComplete((obstacle, fault) -> {
                     snapshots.release();
                     if (body.stream == null) {
-                        exchange.answer(Answers.refusal(fault == null ? refusal(obstacle) : fault));
+                        exchange.respond(Responses.refusal(fault == null ? refusal(obstacle) : fault));
                     } else if (fault != null) {
                         LOG.log(Level.WARNING, "the data of allocation {0} were not sent: {1}", call.path("id"), fault);
                         body.stream.fail();

@@ -133,7 +133,7 @@ final class EvaluationRoutes {
         return ids.isEmpty()
                 ? CompletableFuture.completedFuture(deleted(0, 0))
                 : call.region()
-                        .ask(requestId -> new GatewayMessage.DeleteEvaluations(requestId, ids))
+                        .request(requestId -> new GatewayMessage.DeleteEvaluations(requestId, ids))
                         .thenApply(done -> deleted(ids.size(), done.index()));
     }
 

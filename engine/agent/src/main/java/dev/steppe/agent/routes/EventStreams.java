@@ -11,13 +11,13 @@ import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.Content;
-import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiEvent;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.state.Region;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event streams of one region: a line of JSON for each log entry that changed something that the client asked for.
+ * The event streams of one region: a line of JSON for each log entry that changed something that the client requested.
  * Remembers the newest views, so that a client can go on where it stopped. Owned by the thread of the feed.
  */
 final class EventStreams {
@@ -93,7 +93,7 @@ final class EventStreams {
     void start() {
         executor.execute(() -> region.feed().follow(this::onView));
         ScheduledFuture<?> unused = executor.scheduleWithFixedDelay(
-                () -> subscribers.removeIf(one -> !one.take(HEARTBEAT)),
+                () -> subscribers.removeIf(subscriber -> !subscriber.take(HEARTBEAT)),
                 HEARTBEAT_SECONDS,
                 HEARTBEAT_SECONDS,
                 TimeUnit.SECONDS);
@@ -116,7 +116,7 @@ final class EventStreams {
         long from = call.query().index();
         executor.execute(() -> {
             if (subscribers.size() == STREAMS_MAX) {
-                exchange.answer(Answer.text(UNAVAILABLE, STREAMS_MAX + " event streams are open already"));
+                exchange.respond(Response.text(UNAVAILABLE, STREAMS_MAX + " event streams are open already"));
                 return;
             }
             Subscriber subscriber = new Subscriber(
@@ -164,7 +164,7 @@ final class EventStreams {
             }
         }
         for (Map.Entry<Long, List<ApiEvent>> entry : byIndex.entrySet()) {
-            byte[] json = Answers.jsonBytes(new ApiEvent.Line(entry.getKey(), entry.getValue()), false);
+            byte[] json = Responses.jsonBytes(new ApiEvent.Line(entry.getKey(), entry.getValue()), false);
             byte[] withEnd = Arrays.copyOf(json, json.length + 1);
             withEnd[json.length] = '\n';
             if (!subscriber.take(Content.of(withEnd))) {

@@ -7,13 +7,13 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.client.AssignedAllocation;
 import dev.steppe.client.driver.ExecCommand;
@@ -99,10 +99,10 @@ final class ExecRoute {
                 .thenAccept(allocation ->
                         begin(call, target, action(ofJob, allocation).words(), exchange))
                 .exceptionally(fault -> {
-                    exchange.answer(
+                    exchange.respond(
                             fault.getCause() instanceof RequestRefused refused
-                                    ? Answers.refusal(refused)
-                                    : Answer.text(ERROR, TaskRoutes.sentence(fault)));
+                                    ? Responses.refusal(refused)
+                                    : Response.text(ERROR, TaskRoutes.message(fault)));
                     return null;
                 });
     }
@@ -141,7 +141,7 @@ final class ExecRoute {
                         exec.connect(session, exchange);
                     } else {
                         free.release();
-                        exchange.answer(Answer.text(ERROR, TaskRoutes.sentence(fault)));
+                        exchange.respond(Response.text(ERROR, TaskRoutes.message(fault)));
                     }
                 });
     }

@@ -3,7 +3,7 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
 import dev.steppe.agent.http.HttpServer;
-import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.FileEntry;
 import dev.steppe.agent.object.LogFrame;
@@ -93,7 +93,7 @@ final class FileRoutes {
 
     static String unreadable(String path, IOException fault) {
         boolean isMissing = fault instanceof NoSuchFileException missing && missing.getReason() == null;
-        return "cannot read " + path + ": " + (isMissing ? "no such file or directory" : TaskRoutes.sentence(fault));
+        return "cannot read " + path + ": " + (isMissing ? "no such file or directory" : TaskRoutes.message(fault));
     }
 
     private CompletionStage<Written> list(Call call) {
@@ -132,7 +132,7 @@ final class FileRoutes {
                 .whenCompleteAsync(
                         (files, fault) -> {
                             if (fault != null) {
-                                exchange.answer(Answer.text(NOT_FOUND, TaskRoutes.sentence(fault)));
+                                exchange.respond(Response.text(NOT_FOUND, TaskRoutes.message(fault)));
                                 return;
                             }
                             try {
@@ -140,7 +140,7 @@ final class FileRoutes {
                                 streams.of(source, files.stat(path).lengthBytes())
                                         .run();
                             } catch (IOException e) {
-                                exchange.answer(Answer.text(NOT_FOUND, unreadable(path, e)));
+                                exchange.respond(Response.text(NOT_FOUND, unreadable(path, e)));
                             }
                         },
                         executor);

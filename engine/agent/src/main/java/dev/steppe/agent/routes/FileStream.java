@@ -4,7 +4,7 @@ import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
-import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.LogFrame;
 import dev.steppe.client.TaskLog;
@@ -142,7 +142,7 @@ final class FileStream implements Runnable {
             send(reader.read(offset, (int) Math.max(0, Math.min(PIECE_MAX_BYTES, endOffset - offset))), mayGrow);
         } catch (IOException e) {
             if (stream == null) {
-                exchange.answer(Answer.text(NOT_FOUND, FileRoutes.unreadable(path, e)));
+                exchange.respond(Response.text(NOT_FOUND, FileRoutes.unreadable(path, e)));
             } else if (isFollowed) {
                 stream.end(); // The allocation was collected.
             } else {

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 /** Finds jobs, their groups and tasks, allocations and nodes by a part of their name, in upper or lower case. */
 final class FuzzySearch {
     private static final int TEXT_MIN_CHARS = 2;
-    /** Matches of each kind in an answer. */
+    /** Matches of each kind in a response. */
     private static final int MATCHES_MAX = 20;
 
     private static final List<String> KINDS = List.of("jobs", "groups", "tasks", "allocs", "nodes");
@@ -54,11 +54,11 @@ final class FuzzySearch {
                         "/v1/search/fuzzy",
                         "finds rows by a part of their name",
                         SearchResult.Fuzzy.class,
-                        FuzzySearch::answer)
+                        FuzzySearch::response)
                 .reading(Field.text("Text"), Field.text("Context"), SearchRoutes.ALLOW_STALE);
     }
 
-    private static CompletionStage<Written> answer(Call call) {
+    private static CompletionStage<Written> response(Call call) {
         JsonNode body = call.json();
         String text = body.path("Text").asText("");
         String context = SearchRoutes.context(body.path("Context"), KINDS);

@@ -9,8 +9,8 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.AgentHealth;
 import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.object.ApiJson;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
@@ -61,7 +61,7 @@ final class HealthRoute {
                 "tells whether this agent works; status 500 if not",
                 List.of("type"),
                 AgentHealth.class,
-                new Route.Later(this::answer));
+                new Route.Later(this::response));
     }
 
     /** Why the server of this process takes no writes; empty if it does. */
@@ -70,7 +70,7 @@ final class HealthRoute {
         return watch == null ? "" : watch.fault(region.access().status());
     }
 
-    private CompletionStage<HttpServer.Answer> answer(Call call) {
+    private CompletionStage<HttpServer.Response> response(Call call) {
         RegionAccess access = call.region().access();
         List<String> types = call.query().texts("type");
         if (!List.of(SERVER, CLIENT).containsAll(types)) {
@@ -86,7 +86,7 @@ final class HealthRoute {
                             ? null
                             : new AgentHealth.Part(
                                     !certificates.hasEnded(), String.join("; ", certificates.warnings())));
-            return Answers.json(health.isOk() ? OK : ERROR, health, call.query(), Map.of());
+            return Responses.json(health.isOk() ? OK : ERROR, health, call.query(), Map.of());
         });
     }
 

@@ -162,7 +162,7 @@ final class JobWrites {
                         .reading(JOB_ID, Field.object("EvalOptions", Field.flag("ForceReschedule"))));
     }
 
-    /** What the body asks for, and the region that is to do it. */
+    /** The request in the body, and the region that is to do it. */
     private record Submitted(
             Job job,
             long checkIndex,
@@ -226,8 +226,8 @@ final class JobWrites {
     }
 
     /**
-     * The region of the query, else that of the body, else that of the server. The usual name {@code global} stands for
-     * the latter if no region is called so. A job of several regions goes to one of its own.
+     * The region of the query, else that of the body, else that of the server. The default name {@code global} stands
+     * for the latter if no region is called so. A job of several regions goes to one of its own.
      */
     private static Region region(Call call, String wanted, @Nullable Multiregion multiregion) {
         boolean isOwn = !call.query().text("region").isEmpty()
@@ -335,7 +335,7 @@ final class JobWrites {
                 });
     }
 
-    /** The answer to a submission over several regions names no entry: the state must have all that is known here. */
+    /** The response to a submission over several regions names no entry: the state must have all that is known here. */
     private static CompletionStage<Done> rollOut(Region region, JobKey job, LongFunction<GatewayMessage.Ask> message) {
         return region.commit(message)
                 .thenCompose(done -> region.feed()
@@ -375,9 +375,9 @@ final class JobWrites {
         if (ofEntry != 0) {
             return ofEntry;
         }
-        for (Evaluation one : done.state().view().evaluationsOfJob(job)) {
-            if (one.createIndex() > afterIndex && one.trigger() == Evaluation.Trigger.JOB_REGISTER) {
-                return one.id();
+        for (Evaluation evaluation : done.state().view().evaluationsOfJob(job)) {
+            if (evaluation.createIndex() > afterIndex && evaluation.trigger() == Evaluation.Trigger.JOB_REGISTER) {
+                return evaluation.id();
             }
         }
         return 0;
@@ -430,8 +430,8 @@ final class JobWrites {
         }
         Multiregion multiregion = job.multiregion();
         if (multiregion != null) {
-            for (Multiregion.RegionSpec one : multiregion.regions()) {
-                job = one.name().equals(region.name()) ? Interpolation.copyFor(whole, one) : job;
+            for (Multiregion.RegionSpec spec : multiregion.regions()) {
+                job = spec.name().equals(region.name()) ? Interpolation.copyFor(whole, spec) : job;
             }
         }
         JobVersion current = state.view().job(job.key());
@@ -462,7 +462,7 @@ final class JobWrites {
                 : null;
         // A file may be validated before its namespace is created.
         if (refusal != null && refusal.code() != RefusalCode.JOB_NAMESPACE_MISSING) {
-            verdict = verdict.withError(region.refused(refusal, Operation.OTHER).sentence());
+            verdict = verdict.withError(region.refused(refusal, Operation.OTHER).message());
         }
         return CompletableFuture.completedFuture(verdict.validation());
     }

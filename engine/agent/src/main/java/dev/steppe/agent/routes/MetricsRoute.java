@@ -6,8 +6,8 @@ import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.object.Metrics;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.tls.CertificateWatch;
@@ -38,10 +38,10 @@ final class MetricsRoute {
                 "shows numbers about a region; as text with format=prometheus",
                 List.of("format"),
                 Metrics.class,
-                new Route.Whole(this::answer));
+                new Route.Whole(this::response));
     }
 
-    private HttpServer.Answer answer(Call call) {
+    private HttpServer.Response response(Call call) {
         Region region = call.region();
         RegionGauges found = new RegionGauges(region.name());
         if (region.access().isServer()) {
@@ -58,9 +58,9 @@ final class MetricsRoute {
         }
         List<Gauge> gauges = found.toList();
         return call.query().choice("format", "json", "prometheus").equals("prometheus")
-                ? new HttpServer.Answer(
+                ? new HttpServer.Response(
                         OK, PrometheusText.CONTENT_TYPE, Map.of(), Content.of(PrometheusText.of(gauges)))
-                : Answers.json(OK, json(gauges), call.query(), Map.of());
+                : Responses.json(OK, json(gauges), call.query(), Map.of());
     }
 
     private Metrics json(List<Gauge> gauges) {

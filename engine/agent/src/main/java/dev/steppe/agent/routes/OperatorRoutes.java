@@ -12,9 +12,9 @@ import dev.steppe.agent.object.AutopilotConfiguration;
 import dev.steppe.agent.object.AutopilotHealth;
 import dev.steppe.agent.object.RaftConfiguration;
 import dev.steppe.agent.object.SchedulerConfiguration;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.Found;
@@ -195,7 +195,7 @@ final class OperatorRoutes {
                 .orElseThrow(Region::noLeader);
         boolean isNoop = leader.memberId() == target.memberId();
         var transfer = new RaftConfiguration.Transfer(peer(region, leader), peer(region, target), isNoop, null);
-        return region.ask(id -> new ChangeMembers(id, MemberChange.LEAD, target.memberId()))
+        return region.request(id -> new ChangeMembers(id, MemberChange.LEAD, target.memberId()))
                 .thenApply(done -> new Written(0, transfer));
     }
 
@@ -212,7 +212,7 @@ final class OperatorRoutes {
         boolean isPort = colon > 0
                 && !digits.isEmpty()
                 && digits.length() <= PORT_DIGITS_MAX
-                && digits.chars().allMatch(one -> one >= '0' && one <= '9');
+                && digits.chars().allMatch(c -> c >= '0' && c <= '9');
         if (memberId < 1 || !isPort) {
             throw new RequestRefused(
                     BAD_REQUEST, "must specify member, the number of the new server, and address, its HOST:PORT");
@@ -222,9 +222,9 @@ final class OperatorRoutes {
         long stabilizationMs =
                 AutopilotRules.of(call.region().feed().state().view()).stabilizationMs();
         return call.region()
-                .ask(id -> new ChangeMembers(id, MemberChange.ADD, memberId, host, port))
+                .request(id -> new ChangeMembers(id, MemberChange.ADD, memberId, host, port))
                 .thenComposeAsync(
-                        done -> call.region().ask(id -> new ChangeMembers(id, MemberChange.PROMOTE, memberId)),
+                        done -> call.region().request(id -> new ChangeMembers(id, MemberChange.PROMOTE, memberId)),
                         CompletableFuture.delayedExecutor(
                                 stabilizationMs,
                                 TimeUnit.MILLISECONDS,
@@ -235,16 +235,16 @@ final class OperatorRoutes {
     private static CompletionStage<Written> remove(Call call) {
         int memberId = named(call).memberId();
         return call.region()
-                .ask(id -> new ChangeMembers(id, MemberChange.REMOVE, memberId))
+                .request(id -> new ChangeMembers(id, MemberChange.REMOVE, memberId))
                 .thenApply(done -> new Written(0, null));
     }
 
     /** As the leader sees it. */
-    private static CompletionStage<HttpServer.Answer> health(Call call) {
+    private static CompletionStage<HttpServer.Response> health(Call call) {
         Region region = call.region();
         return region.read(GatewayMessage.DescribeMembers::new, Members.class).thenApply(members -> {
             AutopilotHealth health = ServerHealth.of(region, members);
-            return Answers.json(health.healthy() ? OK : TOO_MANY_REQUESTS, health, call.query(), Map.of());
+            return Responses.json(health.healthy() ? OK : TOO_MANY_REQUESTS, health, call.query(), Map.of());
         });
     }
 
@@ -313,9 +313,9 @@ final class OperatorRoutes {
 
     /** The algorithm that is written so; binpack if the text is empty. */
     static Algorithm algorithm(String text) {
-        for (Algorithm one : Algorithm.values()) {
-            if (one.name().toLowerCase(Locale.ROOT).equals(text)) {
-                return one;
+        for (Algorithm algorithm : Algorithm.values()) {
+            if (algorithm.name().toLowerCase(Locale.ROOT).equals(text)) {
+                return algorithm;
             }
         }
         if (text.isEmpty()) {
@@ -325,6 +325,6 @@ final class OperatorRoutes {
     }
 
     private static CompletionStage<Written> collect(Call call) {
-        return call.region().ask(GatewayMessage.Collect::new).thenApply(done -> new Written(0, null));
+        return call.region().request(GatewayMessage.Collect::new).thenApply(done -> new Written(0, null));
     }
 }

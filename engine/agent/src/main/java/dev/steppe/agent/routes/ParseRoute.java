@@ -43,7 +43,7 @@ final class ParseRoute {
                 JobVariables.ofText(body.path("Variables").asText("")),
                 Functions.withoutFiles());
         if (!(reading instanceof JobFileReading.Accepted accepted)) {
-            throw new RequestRefused(BAD_REQUEST, String.join("\n", ((JobFileReading.Refused) reading).sentences()));
+            throw new RequestRefused(BAD_REQUEST, String.join("\n", ((JobFileReading.Refused) reading).messages()));
         }
         try {
             JsonNode job = body.path("Canonicalize").asBoolean()

@@ -81,8 +81,8 @@ final class RolloutRoutes {
     /** The version of the newest rollout. A region that never started it does not keep it; the first one does. */
     private CompletionStage<Written> retry(Call call) {
         Deployment newest = null;
-        for (Deployment one : call.region().feed().state().view().deploymentsOfJob(call.job())) {
-            newest = one.membership() == null ? newest : one;
+        for (Deployment deployment : call.region().feed().state().view().deploymentsOfJob(call.job())) {
+            newest = deployment.membership() == null ? newest : deployment;
         }
         RolloutMembership rollout = newest == null ? null : newest.membership();
         if (newest == null || rollout == null) {
@@ -101,9 +101,9 @@ final class RolloutRoutes {
     private static @Nullable Job copy(Region region, JobKey key, long version) {
         StateView view = region.feed().state().view();
         JobVersion row = view.jobVersion(key, version);
-        for (StagedSpec one = view.staged(key); row == null && one != null; one = one.covered()) {
-            if (one.version() == version) {
-                return one.spec();
+        for (StagedSpec staged = view.staged(key); row == null && staged != null; staged = staged.covered()) {
+            if (staged.version() == version) {
+                return staged.spec();
             }
         }
         return row == null ? null : row.spec();

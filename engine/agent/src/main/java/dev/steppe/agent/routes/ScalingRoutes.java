@@ -8,10 +8,10 @@ import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.JobScale;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Inputs;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.Found;
@@ -131,7 +131,7 @@ final class ScalingRoutes {
     /** The group was scaled all the same. */
     private static Written withWarning(Written written, ApiJob.Changed outcome, Throwable fault) {
         String warning =
-                "the scaling event is not kept: " + Answers.refused(fault).sentence();
+                "the scaling event is not kept: " + Responses.refused(fault).message();
         return new Written(written.index(), outcome.withWarnings(warning));
     }
 

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 
 /** The route that finds rows by the beginning of their id. */
 final class SearchRoutes {
-    /** Matches of each kind in an answer. */
+    /** Matches of each kind in a response. */
     private static final int MATCHES_MAX = 20;
 
     /** What the context {@code all} searches. */

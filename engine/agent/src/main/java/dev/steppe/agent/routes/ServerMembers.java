@@ -7,8 +7,8 @@ import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.Member;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Regions;
 import dev.steppe.gateway.GatewayMessage;
@@ -76,7 +76,7 @@ final class ServerMembers {
         return server.write(true, region.access().places().datacenter(), NomadVersion.API_VERSION);
     }
 
-    CompletionStage<HttpServer.Answer> answer(Call call) {
+    CompletionStage<HttpServer.Response> response(Call call) {
         Region own = call.region();
         Regions regions = call.regions();
         List<CompletableFuture<List<Member>>> parts = new ArrayList<>();
@@ -89,7 +89,7 @@ final class ServerMembers {
                     own.name(),
                     own.access().places().datacenter(),
                     byRegion.stream().flatMap(List::stream).toList());
-            return Answers.json(OK, members, call.query(), Map.of());
+            return Responses.json(OK, members, call.query(), Map.of());
         });
     }
 
@@ -136,15 +136,15 @@ final class ServerMembers {
     /** As an agent of the region lists them; if it does not answer, those of the configuration. */
     private CompletableFuture<List<Member>> elsewhere(Regions regions, String name) {
         return regions.read(name, "/v1/agent/members?" + LOCAL + "=true")
-                .thenCompose(answer -> answer == null
+                .thenCompose(response -> response == null
                         ? configured(regions, name)
-                        : CompletableFuture.completedFuture(of(name, answer)))
+                        : CompletableFuture.completedFuture(of(name, response)))
                 .toCompletableFuture();
     }
 
     /** Agents of earlier releases list the servers of all regions. */
-    private static List<Member> of(String region, JsonNode answer) {
-        return ApiJson.read(answer, Member.All.class).members().stream()
+    private static List<Member> of(String region, JsonNode response) {
+        return ApiJson.read(response, Member.All.class).members().stream()
                 .filter(member -> member.tags().region().equals(region))
                 .toList();
     }

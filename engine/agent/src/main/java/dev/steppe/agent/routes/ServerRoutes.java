@@ -56,7 +56,7 @@ final class ServerRoutes {
                         "lists the servers of all regions",
                         List.of(ServerMembers.LOCAL),
                         Member.All.class,
-                        new Route.Later(members::answer)),
+                        new Route.Later(members::response)),
                 Route.report("/v1/agent/self", "shows this agent", AgentSelf.class, this::self),
                 Route.report("/v1/agent/servers", "lists addresses for clients", String[].class, ServerRoutes::peers),
                 health.route(),

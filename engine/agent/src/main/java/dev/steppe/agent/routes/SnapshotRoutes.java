@@ -7,11 +7,11 @@ import static dev.steppe.agent.http.HttpStatus.TOO_MANY_REQUESTS;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.BlockingStreams;
 import dev.steppe.agent.http.HttpServer;
-import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.snapshot.SnapshotUpload;
 import dev.steppe.agent.snapshot.SnapshotWriter;
@@ -90,9 +90,9 @@ final class SnapshotRoutes {
         try {
             return transfer.run();
         } catch (IOException fault) {
-            return () -> exchange.answer(Answer.text(ERROR, "the server cannot keep the snapshot: " + fault));
+            return () -> exchange.respond(Response.text(ERROR, "the server cannot keep the snapshot: " + fault));
         } catch (RuntimeException fault) {
-            return () -> exchange.answer(Answers.refusal(fault));
+            return () -> exchange.respond(Responses.refusal(fault));
         } finally {
             permits.release();
         }
@@ -131,8 +131,8 @@ final class SnapshotRoutes {
             long index = new SnapshotSubmission(region).restore(upload, preview.index() + ageMs * LOST_ENTRIES_PER_MS);
             log(System.Logger.Level.INFO, "region " + region.name() + " was restored to entry " + preview.index());
             preview.warnings().forEach(warning -> log(System.Logger.Level.WARNING, warning));
-            return () ->
-                    exchange.answer(Answers.written(new Route.Written(index, null), call.query(), preview.warnings()));
+            return () -> exchange.respond(
+                    Responses.written(new Route.Written(index, null), call.query(), preview.warnings()));
         } catch (OperatingFault fault) {
             throw new RequestRefused(BAD_REQUEST, "failed to restore from snapshot: " + fault.getMessage());
         }

@@ -75,7 +75,7 @@ final class SnapshotSubmission {
             }
             repeatCount++;
         }
-        return await(region.ask(request)).state().view();
+        return await(region.request(request)).state().view();
     }
 
     /** Blocks; a refusal is the cause of a {@link CompletionException}. */

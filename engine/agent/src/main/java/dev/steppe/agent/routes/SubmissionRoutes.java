@@ -2,8 +2,8 @@ package dev.steppe.agent.routes;
 
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.object.ApiJob;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.Region;
@@ -65,7 +65,7 @@ final class SubmissionRoutes {
                 .handle((result, fault) -> fault == null
                         ? ""
                         : "the file of the job is not kept: "
-                                + Answers.refused(fault).sentence());
+                                + Responses.refused(fault).message());
     }
 
     private static Found show(Call call, RegionState state) {

@@ -102,11 +102,11 @@ final class TaskExec implements ExecOutput, SocketReceiver {
             int rows = frame.at("/tty_size/height").asInt();
             int columns = frame.at("/tty_size/width").asInt();
             if (hasTerminal && rows > 0 && rows <= SIDE_MAX && columns > 0 && columns <= SIDE_MAX) {
-                return session.thenAcceptAsync(one -> one.resize(rows, columns), executor);
+                return session.thenAcceptAsync(session -> session.resize(rows, columns), executor);
             }
             return input.isMissingNode()
                     ? CompletableFuture.completedFuture(null)
-                    : session.thenAcceptAsync(one -> write(one, input), executor);
+                    : session.thenAcceptAsync(session -> write(session, input), executor);
         } catch (JsonProcessingException | RejectedExecutionException unusable) {
             kill();
             return CompletableFuture.completedFuture(null);

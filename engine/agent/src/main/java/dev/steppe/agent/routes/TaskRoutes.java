@@ -8,7 +8,7 @@ import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.HttpServer;
-import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.object.ApiTaskState;
@@ -141,7 +141,7 @@ final class TaskRoutes {
                 .whenCompleteAsync(
                         (log, fault) -> {
                             if (fault != null) {
-                                exchange.answer(Answer.text(NOT_FOUND, sentence(fault)));
+                                exchange.respond(Response.text(NOT_FOUND, message(fault)));
                                 return;
                             }
                             try {
@@ -152,7 +152,7 @@ final class TaskRoutes {
                                         .plain(isPlain)
                                         .until(() -> hasEnded(call, target)));
                             } catch (IOException e) {
-                                exchange.answer(Answer.text(ERROR, sentence(e)));
+                                exchange.respond(Response.text(ERROR, message(e)));
                             }
                         },
                         executor);
@@ -168,7 +168,7 @@ final class TaskRoutes {
         return row == null || row.isTerminal();
     }
 
-    static String sentence(Throwable fault) {
+    static String message(Throwable fault) {
         Throwable cause = fault.getCause() == null ? fault : fault.getCause();
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }

@@ -6,7 +6,7 @@ import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
-import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.routing.Route;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,24 +67,24 @@ final class UnservedRoutes {
     }
 
     /** The response for one of {@link #routes}. */
-    static HttpServer.Answer response(Route route) {
+    static HttpServer.Response response(Route route) {
         return notServed(route.summary());
     }
 
     /** The response for a path that has no route at all. */
-    static HttpServer.Answer response(String path) {
+    static HttpServer.Response response(String path) {
         if (path.startsWith("/v1/acl/")) {
-            return Answer.text(BAD_REQUEST, "ACL support disabled"); // As Nomad without ACLs; tools match on it.
+            return Response.text(BAD_REQUEST, "ACL support disabled"); // As Nomad without ACLs; tools match on it.
         }
         for (Family family : FAMILIES) {
             if (path.startsWith(family.prefix())) {
                 return notServed(family.feature());
             }
         }
-        return new HttpServer.Answer(NOT_FOUND, "", Map.of(), Content.NONE);
+        return new HttpServer.Response(NOT_FOUND, "", Map.of(), Content.NONE);
     }
 
-    private static HttpServer.Answer notServed(String feature) {
-        return Answer.text(NOT_IMPLEMENTED, "Steppe does not serve " + feature);
+    private static HttpServer.Response notServed(String feature) {
+        return Response.text(NOT_IMPLEMENTED, "Steppe does not serve " + feature);
     }
 }

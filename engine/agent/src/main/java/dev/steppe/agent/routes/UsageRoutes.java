@@ -5,13 +5,13 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.api.NodeWriter;
-import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.object.AllocationStats;
 import dev.steppe.agent.object.NodeStats;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionState;
@@ -37,18 +37,18 @@ final class UsageRoutes {
                         "shows what an allocation uses",
                         List.of(),
                         AllocationStats.class,
-                        new Route.Later(call -> answer(call, allocation(call)))),
+                        new Route.Later(call -> response(call, allocation(call)))),
                 new Route(
                         "GET",
                         "/v1/client/stats",
                         "shows what a node uses",
                         List.of("node_id"),
                         NodeStats.class,
-                        new Route.Later(call -> answer(call, node(call)))));
+                        new Route.Later(call -> response(call, node(call)))));
     }
 
-    private static CompletionStage<Answer> answer(Call call, CompletionStage<?> usage) {
-        return usage.thenApply(json -> Answers.json(OK, json, call.query(), Map.of()));
+    private static CompletionStage<Response> response(Call call, CompletionStage<?> usage) {
+        return usage.thenApply(json -> Responses.json(OK, json, call.query(), Map.of()));
     }
 
     private static CompletionStage<AllocationStats> allocation(Call call) {

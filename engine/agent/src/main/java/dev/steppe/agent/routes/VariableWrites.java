@@ -10,8 +10,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiVariable;
-import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.variable.VariableCipher;
@@ -136,7 +136,7 @@ final class VariableWrites {
     }
 
     private static byte[] bytes(Map<String, String> items) {
-        return Answers.jsonBytes(items, false);
+        return Responses.jsonBytes(items, false);
     }
 
     private CompletionStage<Written> begin() {

@@ -34,7 +34,7 @@ final class VolumeDirectories {
 
     private VolumeDirectories() {}
 
-    /** What servers ask the client of a node. */
+    /** The requests of servers to the client of a node. */
     static List<Route> routes() {
         return List.of(
                 Route.write(
@@ -130,11 +130,11 @@ final class VolumeDirectories {
         String query = "&name=" + encoded(name) + "&path=" + encoded(path);
         return call.regions()
                 .changeAt(address(node), "PUT", remotePath(node, id) + query)
-                .handle((answer, fault) -> {
+                .handle((response, fault) -> {
                     if (fault != null) {
                         throw unreached(node, fault);
                     }
-                    return answer == null ? path : answer.path("HostPath").asText(path);
+                    return response == null ? path : response.path("HostPath").asText(path);
                 });
     }
 
@@ -148,7 +148,7 @@ final class VolumeDirectories {
             return CompletableFuture.completedFuture(null);
         }
         CompletionStage<JsonNode> changed = call.regions().changeAt(address(node), "DELETE", remotePath(node, id));
-        return changed.handle((answer, fault) -> {
+        return changed.handle((response, fault) -> {
             if (fault != null) {
                 throw unreached(node, fault);
             }

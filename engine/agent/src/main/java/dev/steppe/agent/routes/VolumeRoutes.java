@@ -55,7 +55,7 @@ final class VolumeRoutes {
     /** The one plugin for host volumes that clients have: it makes a directory. */
     private static final String PLUGIN = "mkdir";
 
-    private static final Volume.Mode USUAL_MODE = new Volume.Mode("single-node-writer", "file-system");
+    private static final Volume.Mode DEFAULT_MODE = new Volume.Mode("single-node-writer", "file-system");
 
     private static final String UNLIMITED = "nothing limits the size of a host volume";
     private static final List<Field> FIELDS = List.of(
@@ -147,10 +147,10 @@ final class VolumeRoutes {
                     List<Volume> rows = new ArrayList<>(state.view().volumes());
                     rows.removeIf(volume -> !isNamed(volume, query.namespace())
                             || !volume.id().startsWith(query.text("prefix"))
-                            || !isAsked(type, words(volume.kind()))
-                            || !isAsked(query.text("node_pool"), nodePool(volume, state))
-                            || !isAsked(query.text("node_id"), nodeId(volume, state))
-                            || !isAsked(query.text("plugin_id"), pluginId(volume, state)));
+                            || !isRequested(type, words(volume.kind()))
+                            || !isRequested(query.text("node_pool"), nodePool(volume, state))
+                            || !isRequested(query.text("node_id"), nodeId(volume, state))
+                            || !isRequested(query.text("plugin_id"), pluginId(volume, state)));
                     return Listing.<Volume>of(
                                     ApiVolume.Stub.class,
                                     volume -> volume.namespace() + " " + volume.id(),
@@ -162,7 +162,7 @@ final class VolumeRoutes {
     }
 
     private static Found plugins(Call call, RegionState state) {
-        boolean isWanted = isAsked(call.query().text("type"), words(Kind.CSI));
+        boolean isWanted = isRequested(call.query().text("type"), words(Kind.CSI));
         return Found.of(
                 state,
                 () -> {
@@ -188,7 +188,7 @@ final class VolumeRoutes {
         return namespace.equals("*") || namespace.equals(volume.namespace());
     }
 
-    private static boolean isAsked(String wanted, String value) {
+    private static boolean isRequested(String wanted, String value) {
         return wanted.isEmpty() || wanted.equals(value);
     }
 
@@ -254,7 +254,7 @@ final class VolumeRoutes {
                 !volume.ready() ? "unavailable" : isPending ? "pending" : "ready",
                 /* schedulable= */ volume.ready(),
                 ApiVolume.Capability.of(
-                        volume.modes().isEmpty() ? USUAL_MODE : volume.modes().get(0)),
+                        volume.modes().isEmpty() ? DEFAULT_MODE : volume.modes().get(0)),
                 details(volume, state).capacityBytes(),
                 Indexes.of(row),
                 row == null ? 0 : state.rows().times().appliedNanos(row.createIndex()),
@@ -399,11 +399,11 @@ final class VolumeRoutes {
 
     private static List<Volume.Mode> modes(JsonNode capabilities) {
         List<Volume.Mode> modes = new ArrayList<>();
-        for (JsonNode one : capabilities) {
-            Description capability = new Description(one);
+        for (JsonNode json : capabilities) {
+            Description capability = new Description(json);
             modes.add(new Volume.Mode(capability.text("AccessMode"), capability.text("AttachmentMode")));
         }
-        return modes.isEmpty() ? List.of(USUAL_MODE) : modes;
+        return modes.isEmpty() ? List.of(DEFAULT_MODE) : modes;
     }
 
     private static Function<Call, CompletionStage<Written>> delete(Kind kind) {

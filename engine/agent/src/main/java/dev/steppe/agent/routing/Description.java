@@ -11,15 +11,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A namespace, node pool or volume as a request describes it. Members may be absent or {@code null}; a member of the
+ * A namespace, node pool or volume as a request describes it. Fields may be absent or {@code null}; a field of the
  * wrong type refuses the request.
  */
 public record Description(JsonNode json) {
     private static final int NAME_MAX_CHARS = 128;
     private static final int TEXT_MAX_CHARS = 256;
 
-    public static RequestRefused refusal(String sentence) {
-        return new RequestRefused(BAD_REQUEST, sentence);
+    public static RequestRefused refusal(String message) {
+        return new RequestRefused(BAD_REQUEST, message);
     }
 
     /** The name; the one in the path, if there is one, must be the same. */
@@ -33,35 +33,35 @@ public record Description(JsonNode json) {
     }
 
     /** A name that can stand in a path and in a key. */
-    public static String plain(String member, String name) {
+    public static String plain(String field, String name) {
         boolean isPlain = name.chars()
-                .allMatch(one -> one == '-'
-                        || one == '_'
-                        || (one >= '0' && one <= '9')
-                        || (one >= 'a' && one <= 'z')
-                        || (one >= 'A' && one <= 'Z'));
+                .allMatch(c -> c == '-'
+                        || c == '_'
+                        || (c >= '0' && c <= '9')
+                        || (c >= 'a' && c <= 'z')
+                        || (c >= 'A' && c <= 'Z'));
         if (!isPlain || name.isEmpty() || name.length() > NAME_MAX_CHARS) {
-            throw refusal(member + " must have 1 to " + NAME_MAX_CHARS + " letters, digits, dashes or underscores");
+            throw refusal(field + " must have 1 to " + NAME_MAX_CHARS + " letters, digits, dashes or underscores");
         }
         return name;
     }
 
-    public String text(String member) {
-        JsonNode value = json.path(member);
+    public String text(String field) {
+        JsonNode value = json.path(field);
         if (value.isMissingNode() || value.isNull()) {
             return "";
         }
         if (!value.isTextual()) {
-            throw refusal(member + " must be a text");
+            throw refusal(field + " must be a text");
         }
         return value.textValue();
     }
 
     /** A text for people, of limited length. */
-    public String remark(String member) {
-        String text = text(member);
+    public String remark(String field) {
+        String text = text(field);
         if (text.length() > TEXT_MAX_CHARS) {
-            throw refusal(member + " has " + text.length() + " characters; it may have at most " + TEXT_MAX_CHARS);
+            throw refusal(field + " has " + text.length() + " characters; it may have at most " + TEXT_MAX_CHARS);
         }
         return text;
     }
@@ -102,13 +102,13 @@ public record Description(JsonNode json) {
         return value.isNull() || (value.isEmpty() && !value.isValueNode());
     }
 
-    /** Refuses a member that says something and has no effect here. */
-    public void refuseIfSet(String member, String why) {
-        JsonNode value = json.path(member);
+    /** Refuses a field that says something and has no effect here. */
+    public void refuseIfSet(String field, String why) {
+        JsonNode value = json.path(field);
         boolean isSet =
                 value.isContainerNode() ? !value.isEmpty() : !value.asText("").isEmpty();
         if (isSet && !value.isNull()) {
-            throw refusal(member + " is set: " + why);
+            throw refusal(field + " is set: " + why);
         }
     }
 }

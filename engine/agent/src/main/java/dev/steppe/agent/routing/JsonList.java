@@ -25,7 +25,7 @@ public final class JsonList {
     private long bytes;
 
     JsonList(Query query, long maxBytes) {
-        isPretty = Answers.isPretty(query);
+        isPretty = Responses.isPretty(query);
         this.maxBytes = maxBytes;
     }
 
@@ -42,7 +42,7 @@ public final class JsonList {
 
     /** Adds the row unless the list is full; the first one always fits. */
     boolean offer(Object row) {
-        byte[] text = Answers.jsonBytes(row, isPretty);
+        byte[] text = Responses.jsonBytes(row, isPretty);
         if (!rows.isEmpty() && bytes + text.length > maxBytes) {
             return false;
         }

@@ -49,15 +49,15 @@ public record Listing<T>(Class<?> schema, Function<T, String> place, Function<T,
         String from = query.text("next_token");
         boolean isReversed = query.flag("reverse");
         JsonList page = new JsonList(query, maxBytes);
-        for (T one : (Iterable<T>) (isReversed ? reversed(rows) : rows)::iterator) {
-            int order = from.isEmpty() ? 0 : place.apply(one).compareTo(from);
+        for (T item : (Iterable<T>) (isReversed ? reversed(rows) : rows)::iterator) {
+            int order = from.isEmpty() ? 0 : place.apply(item).compareTo(from);
             boolean isBefore = isReversed ? order > 0 : order < 0;
-            if (!isBefore && (filter.isBlank() || wanted.test(whole.apply(one)))) {
-                if (page.size() == perPage || !page.offer(row.apply(one))) {
+            if (!isBefore && (filter.isBlank() || wanted.test(whole.apply(item)))) {
+                if (page.size() == perPage || !page.offer(row.apply(item))) {
                     if (perPage == Long.MAX_VALUE) {
                         throw page.tooLarge();
                     }
-                    return new Found.Body(page.json(), place.apply(one));
+                    return new Found.Body(page.json(), place.apply(item));
                 }
             }
         }

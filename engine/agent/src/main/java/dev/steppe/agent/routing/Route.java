@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param summary one clause for the documentation
  * @param inputs the parameters of the query and the fields of the body that it reads; any other is rejected
  * @param result the class of the response: an array class for a list, {@code void.class} if it has no body
- * @param endpoint computes the answer
+ * @param endpoint computes the response
  */
 public record Route(String method, String path, String summary, Inputs inputs, Class<?> result, Endpoint endpoint) {
     /** A route that reads {@code parameters} of the query, and no body. */
@@ -38,7 +38,7 @@ public record Route(String method, String path, String summary, Inputs inputs, C
     /**
      * Reads a state; may wait for a change. Must be quick, except for the body.
      *
-     * @param tables equal requests share an answer until one of these changes; empty if they never do
+     * @param tables equal requests share a response until one of these changes; empty if they never do
      */
     public record Read(BiFunction<Call, RegionState, Found> read, Set<Table> tables) implements Endpoint {}
 
@@ -46,10 +46,10 @@ public record Route(String method, String path, String summary, Inputs inputs, C
     public record Report(Function<Call, ?> report) implements Endpoint {}
 
     /** Answers at once, in another form than JSON or with another status than 200. */
-    public record Whole(Function<Call, HttpServer.Answer> answer) implements Endpoint {}
+    public record Whole(Function<Call, HttpServer.Response> response) implements Endpoint {}
 
     /** The same, when it is known. */
-    public record Later(Function<Call, CompletionStage<HttpServer.Answer>> answer) implements Endpoint {}
+    public record Later(Function<Call, CompletionStage<HttpServer.Response>> response) implements Endpoint {}
 
     /** Changes something. */
     public record Write(Function<Call, CompletionStage<Written>> write) implements Endpoint {}
@@ -69,7 +69,7 @@ public record Route(String method, String path, String summary, Inputs inputs, C
     /**
      * Something was changed.
      *
-     * @param status 200, unless the answer says more by another one
+     * @param status 200, unless the response says more by another one
      * @param index the log entry; 0 if the change is not in the log
      * @param body null = none
      */
@@ -97,8 +97,8 @@ public record Route(String method, String path, String summary, Inputs inputs, C
     }
 
     /**
-     * The same read, whose answers follow from the request and the state of its region alone: equal requests share an
-     * answer while the state is the same.
+     * The same read, whose responses follow from the request and the state of its region alone: equal requests share a
+     * response while the state is the same.
      */
     public Route shared() {
         return sharing(EnumSet.allOf(Table.class));

@@ -14,13 +14,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a read found, in one state. The body is computed only if it is sent: a read that waits for a change needs the
- * index alone.
+ * What a read found, in one state. The body is computed only if it is sent: a blocking query needs the index alone.
  *
- * @param status 200, or 404 if the object does not exist; then the body is a sentence
+ * @param status 200, or 404 if the object does not exist; the body is then a message
  * @param index the last change of what was read, from 1
  * @param interest what must change before the result can
- * @param remote a member that another agent knows better; null if there is none
+ * @param remote a field that another agent knows better; null if there is none
  */
 public record Found(
         int status,
@@ -32,7 +31,7 @@ public record Found(
     /** A result; {@code nextToken} is where the next page of a list begins, empty if there is none. */
     public record Body(Object json, String nextToken) {}
 
-    /** The member {@code name} of the result stands at {@code path} of the agent at {@code address}. */
+    /** The field {@code name} of the result stands at {@code path} of the agent at {@code address}. */
     public record Remote(String name, String address, String path) {}
 
     private Found(int status, long index, Interest interest, Supplier<Body> body) {
@@ -81,17 +80,17 @@ public record Found(
     }
 
     /** Nothing; it may appear in {@code table}. */
-    public static Found nothing(RegionState state, Table table, String sentence) {
+    public static Found nothing(RegionState state, Table table, String message) {
         Set<Table> tables = EnumSet.of(table);
-        return new Found(NOT_FOUND, state.changes().of(tables), new Tables(tables), () -> new Body(sentence, ""));
+        return new Found(NOT_FOUND, state.changes().of(tables), new Tables(tables), () -> new Body(message, ""));
     }
 
-    /** The same, of which another agent knows a member better. */
+    /** The same, of which another agent knows a field better. */
     public Found with(Remote newRemote) {
         return new Found(status, index, interest, body, newRemote);
     }
 
-    /** The same with this value for the member {@code name}. */
+    /** The same with this value for the field {@code name}. */
     public Found with(String name, JsonNode value) {
         return new Found(status, index, interest, () -> {
             Body own = body.get();

@@ -57,13 +57,13 @@ public final class ReadBarrier {
     private void request(CompletableFuture<Boolean> passed, boolean mayRetry) {
         RaftStatus status = access.status();
         long leaderTerm = status.role() == RaftStatus.Role.LEADER ? status.term() : -1;
-        access.ask(GatewayMessage.Read::new, answer -> {
-            if (answer instanceof GatewayMessage.Accepted accepted) {
+        access.request(GatewayMessage.Read::new, response -> {
+            if (response instanceof GatewayMessage.Accepted accepted) {
                 CompletableFuture<Void> unused = feed.reached(accepted.index()).thenRun(() -> {
                     confirmedTerm = leaderTerm;
                     finish(passed, true);
                 });
-            } else if (answer instanceof GatewayMessage.Unknown && mayRetry) {
+            } else if (response instanceof GatewayMessage.Unknown && mayRetry) {
                 request(passed, false); // The link to the leader has ended; its successor can answer.
             } else {
                 finish(passed, false);

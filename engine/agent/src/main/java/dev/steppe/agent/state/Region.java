@@ -27,21 +27,21 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One region behind the API: its access, its newest state and its held reads. Any thread.
+ * One region behind the API: its access, its newest state and its blocking queries. Any thread.
  *
  * @param access leads to the servers
  * @param feed follows the state
  * @param barrier holds reads while the state may lag behind the leader's
- * @param heldReads reads that wait for a change
- * @param answers answers that equal reads share
- * @param workers compute answers: agents of a server only hand them over
+ * @param blockingQueries the queries that wait for a change
+ * @param responseCache answers that equal reads share
+ * @param workers compute responses: agents of a server only hand them over
  */
 public record Region(
         RegionAccess access,
         RegionFeed feed,
         ReadBarrier barrier,
-        HeldReads heldReads,
-        SharedAnswers answers,
+        BlockingQueries blockingQueries,
+        ResponseCache responseCache,
         Executor workers) {
 
     /**
@@ -54,9 +54,9 @@ public record Region(
     public record Done(long index, long version, RegionState state) {
         /** The evaluation that the entry created for the job; 0 if it created none. */
         public long evaluationOf(JobKey job) {
-            for (Evaluation one : state.view().evaluationsOfJob(job)) {
-                if (one.createIndex() == index) {
-                    return one.id();
+            for (Evaluation evaluation : state.view().evaluationsOfJob(job)) {
+                if (evaluation.createIndex() == index) {
+                    return evaluation.id();
                 }
             }
             return 0;
@@ -85,7 +85,7 @@ public record Region(
     }
 
     public CompletionStage<Done> propose(Command command) {
-        return ask(requestId -> new GatewayMessage.Propose(requestId, command));
+        return request(requestId -> new GatewayMessage.Propose(requestId, command));
     }
 
     /**
@@ -98,11 +98,11 @@ public record Region(
 
     /** The same for any command that writes key-value rows. */
     public CompletionStage<Attempt> attempt(Command command) {
-        return answer(requestId -> new GatewayMessage.Propose(requestId, command))
+        return response(requestId -> new GatewayMessage.Propose(requestId, command))
                 .thenComposeAsync(
-                        answer -> answer instanceof GatewayMessage.ConditionFailed failed
+                        response -> response instanceof GatewayMessage.ConditionFailed failed
                                 ? attempt(failed.index(), failed.key())
-                                : attempt(accepted(answer).index(), ""),
+                                : attempt(accepted(response).index(), ""),
                         workers);
     }
 
@@ -143,19 +143,19 @@ public record Region(
     }
 
     /** Sends a request; the stage fails with {@link RequestRefused} if it was not carried out. Ends on a worker. */
-    public CompletionStage<Done> ask(LongFunction<Ask> ask) {
-        return commit(ask).whenCompleteAsync((done, fault) -> {}, workers);
+    public CompletionStage<Done> request(LongFunction<Ask> request) {
+        return commit(request).whenCompleteAsync((done, fault) -> {}, workers);
     }
 
     /** The same without a worker: the stage ends on the thread of the feed, so what follows must be quick. */
-    public CompletionStage<Done> commit(LongFunction<Ask> ask) {
+    public CompletionStage<Done> commit(LongFunction<Ask> request) {
         CompletableFuture<Done> done = new CompletableFuture<>();
-        access.ask(ask, answer -> {
-            long index = answer instanceof GatewayMessage.Accepted accepted ? accepted.index() : 0;
+        access.request(request, response -> {
+            long index = response instanceof GatewayMessage.Accepted accepted ? accepted.index() : 0;
             feed.whenReached(index, state -> {
                 try {
-                    done.complete(
-                            new Done(index, accepted(unrefused(answer, ask)).version(), state));
+                    done.complete(new Done(
+                            index, accepted(unrefused(response, request)).version(), state));
                 } catch (RuntimeException fault) {
                     done.completeExceptionally(fault);
                 }
@@ -166,7 +166,7 @@ public record Region(
 
     /** The state as soon as it has everything that was committed before this call. */
     public CompletionStage<RegionState> newestState() {
-        return ask(GatewayMessage.Read::new).thenApply(Done::state);
+        return request(GatewayMessage.Read::new).thenApply(Done::state);
     }
 
     private CompletionStage<Attempt> attempt(long index, String failedKey) {
@@ -174,17 +174,17 @@ public record Region(
     }
 
     /** The stage fails if the request is refused. */
-    private CompletableFuture<Answer> answer(LongFunction<Ask> ask) {
+    private CompletableFuture<Answer> response(LongFunction<Ask> request) {
         CompletableFuture<Answer> answered = new CompletableFuture<>();
-        access.ask(ask, answered::complete);
-        return answered.thenApply(answer -> unrefused(answer, ask));
+        access.request(request, answered::complete);
+        return answered.thenApply(response -> unrefused(response, request));
     }
 
-    private Answer unrefused(Answer answer, LongFunction<Ask> ask) {
-        if (answer instanceof GatewayMessage.Refused refused) {
-            throw refused(refused.refusal(), Operation.of(ask.apply(refused.requestId())));
+    private Answer unrefused(Answer response, LongFunction<Ask> request) {
+        if (response instanceof GatewayMessage.Refused refused) {
+            throw refused(refused.refusal(), Operation.of(request.apply(refused.requestId())));
         }
-        return answer;
+        return response;
     }
 
     /** The response to a refusal, with the ids that users know. */
@@ -192,34 +192,34 @@ public record Region(
         return RefusalResponses.of(refusal, operation, ids(), name());
     }
 
-    private GatewayMessage.Accepted accepted(Answer answer) {
-        if (answer instanceof GatewayMessage.Accepted accepted) {
+    private GatewayMessage.Accepted accepted(Answer response) {
+        if (response instanceof GatewayMessage.Accepted accepted) {
             return accepted;
         }
-        throw refusal(answer);
+        throw refusal(response);
     }
 
-    /** Sends a request whose answer is a {@code type}; the stage fails with {@link RequestRefused} otherwise. */
-    public <T extends Answer> CompletionStage<T> read(LongFunction<Ask> ask, Class<T> type) {
-        return answer(ask)
+    /** Sends a request whose response is a {@code type}; the stage fails with {@link RequestRefused} otherwise. */
+    public <T extends Answer> CompletionStage<T> read(LongFunction<Ask> request, Class<T> type) {
+        return response(request)
                 .thenApplyAsync(
-                        answer -> {
-                            if (!type.isInstance(answer)) {
-                                throw refusal(answer);
+                        response -> {
+                            if (!type.isInstance(response)) {
+                                throw refusal(response);
                             }
-                            return type.cast(answer);
+                            return type.cast(response);
                         },
                         workers);
     }
 
-    private RequestRefused refusal(Answer answer) {
-        if (answer instanceof GatewayMessage.ConditionFailed failed) {
+    private RequestRefused refusal(Answer response) {
+        if (response instanceof GatewayMessage.ConditionFailed failed) {
             return new RequestRefused(ERROR, failed.sentence());
         }
-        if (answer instanceof GatewayMessage.Busy) {
+        if (response instanceof GatewayMessage.Busy) {
             return new RequestRefused(UNAVAILABLE, "region " + name() + " is busy: try again");
         }
-        if (answer instanceof GatewayMessage.Unknown unknown) {
+        if (response instanceof GatewayMessage.Unknown unknown) {
             return new RequestRefused(ERROR, "the outcome is not known: " + unknown.sentence());
         }
         return noLeader();

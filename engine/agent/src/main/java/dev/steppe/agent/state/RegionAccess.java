@@ -35,10 +35,10 @@ public interface RegionAccess {
     void onViews(Consumer<StateView> listener);
 
     /**
-     * Sends a request to the leader of the region. {@code answered} is called once, with {@code Busy} if the request
+     * Sends a request to the leader of the region. {@code onResponse} is called once, with {@code Busy} if the request
      * was not taken, on a thread that must not wait.
      */
-    void ask(LongFunction<Ask> ask, Consumer<Answer> answered);
+    void request(LongFunction<Ask> request, Consumer<Answer> onResponse);
 
     /** What the submission of the job would do here; plans on the calling thread. */
     DryRun explain(Job job);

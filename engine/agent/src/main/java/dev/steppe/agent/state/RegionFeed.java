@@ -38,12 +38,14 @@ import org.jspecify.annotations.Nullable;
 public final class RegionFeed {
     /** Views that may wait; beyond that, their journals are given up and every table counts as changed. */
     private static final int WAITING_MAX = 1_024;
-    /** Rows of a journal that are looked up one by one for held reads; a longer journal counts as touching all. */
+    /**
+     * Rows of a journal that are looked up one by one for blocking queries; a longer journal counts as touching all.
+     */
     private static final int ROWS_MAX = 20_000;
 
     private final Executor executor;
     private final LongSupplier wallClock;
-    private final HeldReads heldReads;
+    private final BlockingQueries blockingQueries;
     private final Queue<StateView> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -56,10 +58,10 @@ public final class RegionFeed {
     private record Awaited(long index, Consumer<RegionState> action) {}
 
     /** {@code wallClock} in Unix milliseconds; {@code executor} runs one task at a time. */
-    public RegionFeed(RegionAccess access, Executor executor, LongSupplier wallClock, HeldReads heldReads) {
+    public RegionFeed(RegionAccess access, Executor executor, LongSupplier wallClock, BlockingQueries blockingQueries) {
         this.executor = executor;
         this.wallClock = wallClock;
-        this.heldReads = heldReads;
+        this.blockingQueries = blockingQueries;
         StateView view = access.view();
         EntryTimes times = new EntryTimes();
         times.applied(view, wallClock.getAsLong());
@@ -134,7 +136,7 @@ public final class RegionFeed {
                 }
             }
         } finally { // A follower that fails must not keep back the views behind this one.
-            answerAwaited();
+            respondToAwaited();
             if (!waiting.isEmpty()) {
                 schedule();
             }
@@ -152,11 +154,11 @@ public final class RegionFeed {
         RegionRows rows = before.rows();
         RegionState next = new RegionState(new RegionRows(rows.region(), view, rows.ids(), rows.times()), changes);
         state = next;
-        heldReads.onState(next, isNext && heldReads.hasRowReads() ? touched(view) : null);
+        blockingQueries.onState(next, isNext && blockingQueries.hasRowReads() ? touched(view) : null);
         followers.forEach(follower -> follower.accept(view));
     }
 
-    private void answerAwaited() {
+    private void respondToAwaited() {
         RegionState now = state;
         for (Iterator<Awaited> each = awaited.iterator(); each.hasNext(); ) {
             Awaited next = each.next();

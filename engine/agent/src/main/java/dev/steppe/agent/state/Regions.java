@@ -94,7 +94,7 @@ public final class Regions {
         return forwarder.change(remoteAddress(name), method, path).thenAccept(unused -> {});
     }
 
-    /** Sends a change without a body to the agent at {@code address}; null if its answer is no JSON. */
+    /** Sends a change without a body to the agent at {@code address}; null if its response is no JSON. */
     public CompletionStage<@Nullable JsonNode> changeAt(String address, String method, String path) {
         return forwarder.change(address, method, path);
     }

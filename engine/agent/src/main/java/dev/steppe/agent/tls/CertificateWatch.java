@@ -62,8 +62,9 @@ public final class CertificateWatch {
     private static Term term(Path file) throws OperatingFault {
         Term first = new Term(file, 0, Long.MAX_VALUE);
         try (InputStream in = Files.newInputStream(file)) {
-            for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                if (one instanceof X509Certificate own
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                if (certificate instanceof X509Certificate own
                         && own.getNotAfter().toInstant().toEpochMilli() < first.endMs()) {
                     first = new Term(
                             file,
@@ -93,7 +94,7 @@ public final class CertificateWatch {
         return terms.stream().anyMatch(term -> nowMs >= term.endMs());
     }
 
-    /** A sentence for each certificate that ends soon, or has ended. */
+    /** A message for each certificate that ends soon, or has ended. */
     public List<String> warnings() {
         long nowMs = nowMs();
         return terms.stream()

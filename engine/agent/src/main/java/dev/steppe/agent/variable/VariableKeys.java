@@ -33,7 +33,7 @@ import javax.crypto.spec.SecretKeySpec;
  * Thread-safe.
  */
 public final class VariableKeys {
-    /** The usual name of the file. */
+    /** The default name of the file. */
     public static final String FILE_NAME = "variables.key";
 
     private static final int KEY_BYTES = 32;

@@ -35,7 +35,7 @@ public record VariablePath(String namespace, String path) {
         return Tables.VARIABLES.storedKey(name());
     }
 
-    /** Why there can be no such variable, one sentence; empty if there can be one. */
+    /** Why there can be no such variable; empty if there can be one. */
     public String refusal() {
         if (!isMadeOf(namespace, "-")) {
             return "namespace \"" + namespace + "\" is no name: use 1 to " + NAME_MAX_CHARS
@@ -59,10 +59,10 @@ public record VariablePath(String namespace, String path) {
     private static boolean isMadeOf(String text, String others) {
         return !text.isEmpty()
                 && text.length() <= NAME_MAX_CHARS
-                && text.chars().allMatch(one -> isLetterOrDigit(one) || others.indexOf(one) >= 0);
+                && text.chars().allMatch(c -> isLetterOrDigit(c) || others.indexOf(c) >= 0);
     }
 
-    private static boolean isLetterOrDigit(int one) {
-        return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || (one >= '0' && one <= '9');
+    private static boolean isLetterOrDigit(int c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
     }
 }

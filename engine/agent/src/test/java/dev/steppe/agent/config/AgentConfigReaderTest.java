@@ -38,10 +38,10 @@ final class AgentConfigReaderTest {
         return AgentConfigReader.read(List.of(file), environment, options);
     }
 
-    private void assertRefused(String sentence, String content) {
+    private void assertRefused(String message, String content) {
         OperatingFault fault = assertThrows(OperatingFault.class, () -> read(content, Map.of(), Map.of()));
         String text = String.valueOf(fault.getMessage());
-        assertTrue(text.contains(sentence), text);
+        assertTrue(text.contains(message), text);
     }
 
     @Test
@@ -76,7 +76,7 @@ final class AgentConfigReaderTest {
         assertEquals("file", reading.config().name());
         assertEquals(4700, reading.config().http().port());
         Map<String, String> sources = new java.util.TreeMap<>();
-        reading.settings().forEach(one -> sources.put(one.path(), one.source()));
+        reading.settings().forEach(setting -> sources.put(setting.path(), setting.source()));
         assertEquals("--set region", sources.get("region"));
         assertEquals("STEPPE_DATACENTER", sources.get("datacenter"));
         assertEquals(directory.resolve("a.hcl") + ":9", sources.get("name"));

@@ -90,7 +90,7 @@ final class FilterTest {
             RequestRefused refusal =
                     assertThrows(RequestRefused.class, () -> Filter.of(malformed, ApiJob.class), malformed);
             assertEquals(400, refusal.status());
-            assertTrue(refusal.sentence().startsWith("failed to create result paginator: "), refusal.sentence());
+            assertTrue(refusal.message().startsWith("failed to create result paginator: "), refusal.message());
         }
     }
 }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.waiting.Eventually;
 import io.vertx.core.Vertx;
 import java.io.BufferedReader;
@@ -72,8 +72,8 @@ final class VertxHttpServerTest {
         switch (request.path()) {
             case "/later" -> unanswered.add(exchange);
             case "/large" ->
-                exchange.answer(new Answer(200, "", Map.of("X-Nomad-Index", "7"), Content.of(largeBody())));
-            default -> exchange.answer(Answer.text(200, "done"));
+                exchange.respond(new Response(200, "", Map.of("X-Nomad-Index", "7"), Content.of(largeBody())));
+            default -> exchange.respond(Response.text(200, "done"));
         }
     }
 
@@ -154,7 +154,7 @@ final class VertxHttpServerTest {
         Exchange exchange = unanswered.take();
         nowNs.addAndGet(MemoryBudget.STALL_NS);
         assertEquals(BUSY, put(body));
-        exchange.answer(Answer.text(200, "done"));
+        exchange.respond(Response.text(200, "done"));
         Eventually.equal(0L, requests::usedBytes);
         assertEquals(OK, put(body));
     }

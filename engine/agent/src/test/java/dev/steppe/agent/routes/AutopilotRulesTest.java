@@ -23,6 +23,6 @@ final class AutopilotRulesTest {
                                         () -> AutopilotRules.of(JsonNodeFactory.instance
                                                 .objectNode()
                                                 .put(name, "often")))
-                                .sentence()));
+                                .message()));
     }
 }

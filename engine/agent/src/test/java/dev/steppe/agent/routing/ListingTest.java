@@ -25,7 +25,7 @@ final class ListingTest {
     }
 
     private static String text(Object json, boolean isPretty) {
-        return new String(Answers.jsonBytes(json, isPretty), StandardCharsets.UTF_8);
+        return new String(Responses.jsonBytes(json, isPretty), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -34,7 +34,7 @@ final class ListingTest {
                 RequestRefused.class, () -> listing.write(Stream.generate(() -> "a"), Query.of(""), MAX_BYTES));
 
         assertEquals(400, refused.status());
-        assertTrue(refused.sentence().contains("per_page"), refused.sentence());
+        assertTrue(refused.message().contains("per_page"), refused.message());
     }
 
     @Test

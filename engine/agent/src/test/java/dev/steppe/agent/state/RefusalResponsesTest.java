@@ -37,7 +37,7 @@ final class RefusalResponsesTest {
                 code,
                 code.parameters().stream().map(RefusalResponsesTest::argument).toArray());
         for (Operation operation : Operation.values()) {
-            String text = RefusalResponses.of(refusal, operation, ids, "global").sentence();
+            String text = RefusalResponses.of(refusal, operation, ids, "global").message();
             for (Object hidden : new Object[] {ALLOCATION, ENGINE_ID, ENGINE_NODE, "{"}) {
                 assertFalse(text.contains(hidden.toString()), text);
             }

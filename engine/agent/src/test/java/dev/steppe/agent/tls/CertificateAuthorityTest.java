@@ -31,9 +31,9 @@ final class CertificateAuthorityTest {
 
     @Test
     void certificatesConvinceMembersOfTheSameClusterOnly() throws Exception {
-        Path one = directory.resolve("one");
-        CertificateAuthority.in(one).issue("server", new Names(URI, List.of("localhost", "127.0.0.1")), 30);
-        CertificateAuthority again = CertificateAuthority.in(one);
+        Path path = directory.resolve("one");
+        CertificateAuthority.in(path).issue("server", new Names(URI, List.of("localhost", "127.0.0.1")), 30);
+        CertificateAuthority again = CertificateAuthority.in(path);
         again.issue("later", new Names(URI, List.of()), 30);
         again.issue("operator", new Names("", List.of("operator")), 30);
         CertificateAuthority.in(directory.resolve("two"));
@@ -43,6 +43,6 @@ final class CertificateAuthorityTest {
         assertThrows(OperatingFault.class, () -> open("two", "server"));
         assertEquals(
                 "rw-------",
-                PosixFilePermissions.toString(Files.getPosixFilePermissions(one.resolve("server-key.pem"))));
+                PosixFilePermissions.toString(Files.getPosixFilePermissions(path.resolve("server-key.pem"))));
     }
 }

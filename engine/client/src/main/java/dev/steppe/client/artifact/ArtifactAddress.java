@@ -35,7 +35,7 @@ record ArtifactAddress(URI uri, String authorization) {
             }
             return new ArtifactAddress(uri, authorization(userInfo));
         } catch (URISyntaxException e) {
-            throw ArtifactFault.lasting(
+            throw ArtifactFault.permanentFault(
                     "the artifact \"" + redacted(source) + "\" has no valid address: " + e.getReason());
         }
     }
@@ -85,7 +85,8 @@ record ArtifactAddress(URI uri, String authorization) {
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw ArtifactFault.lasting("the address of an artifact has a bare % in a password or option; write %25");
+            throw ArtifactFault.permanentFault(
+                    "the address of an artifact has a bare % in a password or option; write %25");
         }
     }
 
@@ -102,7 +103,7 @@ record ArtifactAddress(URI uri, String authorization) {
         if (subdirectory.startsWith("/")
                 || subdirectory.indexOf('\0') >= 0
                 || List.of(subdirectory.split("/", -1)).contains("..")) {
-            throw ArtifactFault.lasting("the subdirectory of the artifact " + this + " leads out of it");
+            throw ArtifactFault.permanentFault("the subdirectory of the artifact " + this + " leads out of it");
         }
         return subdirectory;
     }

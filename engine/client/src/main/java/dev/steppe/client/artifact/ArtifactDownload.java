@@ -20,14 +20,15 @@ public abstract sealed class ArtifactDownload permits HttpDownload, GitClone {
     /** Refuses a description that can never be fetched. Touches neither files nor the network. */
     public static ArtifactDownload of(ArtifactRequest request) throws ArtifactFault {
         if (!List.of("any", "dir", "file").contains(request.mode())) {
-            throw ArtifactFault.lasting("an artifact has the mode \"" + request.mode() + "\"; write any, dir or file");
+            throw ArtifactFault.permanentFault(
+                    "an artifact has the mode \"" + request.mode() + "\"; write any, dir or file");
         }
         for (Map.Entry<String, String> header : request.headers().entrySet()) {
             // The library's own refusal would quote the value.
             if (header.getKey().isEmpty()
                     || header.getKey().chars().anyMatch(c -> c <= ' ' || c > '~' || c == ':')
                     || header.getValue().chars().anyMatch(c -> c != '\t' && Character.isISOControl(c))) {
-                throw ArtifactFault.lasting(
+                throw ArtifactFault.permanentFault(
                         "a header of the artifact " + request + " has a line break or no valid name; correct it");
             }
         }
@@ -40,8 +41,9 @@ public abstract sealed class ArtifactDownload permits HttpDownload, GitClone {
             address = address.startsWith(prefix) ? address.substring(prefix.length()) : address;
         }
         if (!isWeb(address)) {
-            throw ArtifactFault.lasting("the artifact \"" + request + "\" cannot be fetched; clients know http://,"
-                    + " https:// and git:: only. For S3 or GCS, name a signed https:// address");
+            throw ArtifactFault.permanentFault(
+                    "the artifact \"" + request + "\" cannot be fetched; clients know http://,"
+                            + " https:// and git:: only. For S3 or GCS, name a signed https:// address");
         }
         return new HttpDownload(request, address);
     }
@@ -54,8 +56,8 @@ public abstract sealed class ArtifactDownload permits HttpDownload, GitClone {
     void refuseOtherOptions(Set<String> known) throws ArtifactFault {
         for (String option : request.options().keySet()) {
             if (!known.contains(option)) {
-                throw ArtifactFault.lasting("the artifact " + request + " has no option \"" + option + "\"; it knows "
-                        + String.join(", ", new TreeSet<>(known)));
+                throw ArtifactFault.permanentFault("the artifact " + request + " has no option \"" + option
+                        + "\"; it knows " + String.join(", ", new TreeSet<>(known)));
             }
         }
     }

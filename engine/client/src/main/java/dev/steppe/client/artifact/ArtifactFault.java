@@ -6,25 +6,25 @@ import dev.steppe.base.OperatingFault;
 public final class ArtifactFault extends OperatingFault {
     private static final long serialVersionUID = 1L;
 
-    private final boolean isLasting;
+    private final boolean isPermanent;
 
-    private ArtifactFault(String message, boolean isLasting) {
+    private ArtifactFault(String message, boolean isPermanent) {
         super(message);
-        this.isLasting = isLasting;
+        this.isPermanent = isPermanent;
     }
 
     /** Another attempt would fail as well. */
-    static ArtifactFault lasting(String message) {
+    static ArtifactFault permanentFault(String message) {
         return new ArtifactFault(message, true);
     }
 
     /** Another attempt may succeed. */
-    static ArtifactFault passing(String message) {
+    static ArtifactFault transientFault(String message) {
         return new ArtifactFault(message, false);
     }
 
     /** Whether another attempt would fail as well. */
-    public boolean isLasting() {
-        return isLasting;
+    public boolean isPermanent() {
+        return isPermanent;
     }
 }

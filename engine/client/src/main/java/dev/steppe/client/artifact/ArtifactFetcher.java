@@ -28,12 +28,12 @@ public final class ArtifactFetcher implements AutoCloseable {
         try {
             artifact.fetch(this, files, files.resolve(artifact.request.destination()));
         } catch (EscapingPathException e) {
-            throw ArtifactFault.lasting(String.valueOf(e.getMessage()));
+            throw ArtifactFault.permanentFault(String.valueOf(e.getMessage()));
         } catch (UnfitContentException e) {
-            throw ArtifactFault.lasting(failed + e.getMessage());
+            throw ArtifactFault.permanentFault(failed + e.getMessage());
         } catch (IOException e) {
             boolean isTerse = e instanceof FileSystemException || e instanceof UnknownHostException;
-            throw ArtifactFault.passing(failed + (isTerse || e.getMessage() == null ? e : e.getMessage()));
+            throw ArtifactFault.transientFault(failed + (isTerse || e.getMessage() == null ? e : e.getMessage()));
         }
     }
 

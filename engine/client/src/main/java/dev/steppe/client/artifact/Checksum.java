@@ -22,7 +22,7 @@ record Checksum(String digits) {
         String digits = text.substring(colon + 1);
         String algorithm = ALGORITHMS.getOrDefault(digits.length(), "").replace("-", "");
         if (!isDigits(digits) || (colon >= 0 && !text.substring(0, colon).equalsIgnoreCase(algorithm))) {
-            throw ArtifactFault.lasting("the checksum \"" + ArtifactAddress.redacted(text)
+            throw ArtifactFault.permanentFault("the checksum \"" + ArtifactAddress.redacted(text)
                     + "\" is malformed; write one such as sha256:0f3a…, or file: and the address of a list");
         }
         return new Checksum(digits);
@@ -48,7 +48,7 @@ record Checksum(String digits) {
                 return of(digits);
             }
         }
-        throw ArtifactFault.passing("the list of checksums has none for " + fileName);
+        throw ArtifactFault.transientFault("the list of checksums has none for " + fileName);
     }
 
     MessageDigest newDigest() {

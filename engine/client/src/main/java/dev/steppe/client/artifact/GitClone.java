@@ -52,8 +52,9 @@ final class GitClone extends ArtifactDownload {
             String host = address.substring(0, colon);
             return path.startsWith("/") ? "ssh://" + host + path : SHORT_SSH + "://" + host + "/" + path;
         } else if (isForced) {
-            throw ArtifactFault.lasting("the artifact \"" + ArtifactAddress.redacted(source) + "\" cannot be fetched;"
-                    + " git:: is followed by https://, http://, ssh://, git:// or USER@HOST:PATH");
+            throw ArtifactFault.permanentFault(
+                    "the artifact \"" + ArtifactAddress.redacted(source) + "\" cannot be fetched;"
+                            + " git:: is followed by https://, http://, ssh://, git:// or USER@HOST:PATH");
         }
         return "";
     }
@@ -65,7 +66,7 @@ final class GitClone extends ArtifactDownload {
         String[] parts = path.contains("//") ? path.split("//", 2) : new String[] {path, ""};
         String[] names = parts[0].split("/", path.contains("//") ? 3 : 4);
         if (names.length < 3 || names[2].isEmpty()) {
-            throw ArtifactFault.lasting("the artifact \"" + ArtifactAddress.redacted(address)
+            throw ArtifactFault.permanentFault("the artifact \"" + ArtifactAddress.redacted(address)
                     + "\" names no repository; write " + names[0] + "/OWNER/NAME");
         }
         String subdirectory = names.length > 3 ? names[3] : parts[1];
@@ -112,7 +113,7 @@ final class GitClone extends ArtifactDownload {
     }
 
     private ArtifactFault refusal(String problem) {
-        return ArtifactFault.lasting("the artifact " + request + " " + problem);
+        return ArtifactFault.permanentFault("the artifact " + request + " " + problem);
     }
 
     /** The repository as git is told it. */

@@ -66,12 +66,13 @@ final class HttpDownload extends ArtifactDownload {
         checksumList = isWeb(list) ? ArtifactAddress.of(list, Set.of(), options) : null;
         checksum = sum.isEmpty() || checksumList != null ? null : Checksum.of(sum);
         if (request.mode().equals("dir") && !isTree()) {
-            throw ArtifactFault.lasting("the artifact " + request + " has the mode dir, but is no archive");
+            throw ArtifactFault.permanentFault("the artifact " + request + " has the mode dir, but is no archive");
         } else if (fileName.isEmpty() && !isTree() && !namesFile()) {
-            throw ArtifactFault.lasting("the artifact " + request + " has no file name; use the mode file, and a"
+            throw ArtifactFault.permanentFault("the artifact " + request + " has no file name; use the mode file, and a"
                     + " destination that names the file");
         } else if (fileName.contains("/") || fileName.contains("\0") || fileName.equals("..")) {
-            throw ArtifactFault.lasting("the artifact " + request + " has a path as its file name; write a name");
+            throw ArtifactFault.permanentFault(
+                    "the artifact " + request + " has a path as its file name; write a name");
         }
     }
 
@@ -83,7 +84,7 @@ final class HttpDownload extends ArtifactDownload {
             return null;
         }
         return ArchiveFormat.ofName("." + option)
-                .orElseThrow(() -> ArtifactFault.lasting("the option archive is \"" + option
+                .orElseThrow(() -> ArtifactFault.permanentFault("the option archive is \"" + option
                         + "\"; write false, or one of " + String.join(", ", ArchiveFormat.allEndings())));
     }
 
@@ -164,7 +165,7 @@ final class HttpDownload extends ArtifactDownload {
         }
         String found = digest == null ? "" : HexFormat.of().formatHex(digest.digest());
         if (wanted != null && !found.equals(wanted.digits())) {
-            throw ArtifactFault.passing("the artifact " + address + " has the checksum " + found + " instead of "
+            throw ArtifactFault.transientFault("the artifact " + address + " has the checksum " + found + " instead of "
                     + wanted.digits() + "; it was changed or damaged");
         }
     }
@@ -208,12 +209,13 @@ final class HttpDownload extends ArtifactDownload {
             response.close();
             String location = response.header("Location");
             if (response.status() / 100 != 3 || location == null) {
-                throw ArtifactFault.passing("the artifact " + ArtifactAddress.redacted(at)
+                throw ArtifactFault.transientFault("the artifact " + ArtifactAddress.redacted(at)
                         + " could not be fetched: the server answered " + response.status());
             }
             at = redirected(at, location);
         }
-        throw ArtifactFault.lasting("the artifact " + start + " is redirected more than " + REDIRECTS_MAX + " times");
+        throw ArtifactFault.permanentFault(
+                "the artifact " + start + " is redirected more than " + REDIRECTS_MAX + " times");
     }
 
     private static URI redirected(URI from, String location) throws ArtifactFault {
@@ -225,10 +227,10 @@ final class HttpDownload extends ArtifactDownload {
                 return to;
             }
         } catch (URISyntaxException e) {
-            throw ArtifactFault.lasting("the artifact " + ArtifactAddress.redacted(from)
+            throw ArtifactFault.permanentFault("the artifact " + ArtifactAddress.redacted(from)
                     + " is redirected to an invalid address: " + e.getReason());
         }
-        throw ArtifactFault.lasting("the artifact " + ArtifactAddress.redacted(from) + " is redirected to "
+        throw ArtifactFault.permanentFault("the artifact " + ArtifactAddress.redacted(from) + " is redirected to "
                 + ArtifactAddress.redacted(location) + ", which is not safe");
     }
 }

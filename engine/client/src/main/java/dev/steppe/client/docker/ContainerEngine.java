@@ -71,7 +71,7 @@ final class ContainerEngine implements AutoCloseable {
         String reported = client.ping().version();
         try {
             if (reported.isEmpty()) {
-                reported = client.ask(Request.get("/version"), DESCRIPTION_MAX_MS)
+                reported = client.call(Request.get("/version"), DESCRIPTION_MAX_MS)
                         .path("Version")
                         .asText();
             }
@@ -98,7 +98,7 @@ final class ContainerEngine implements AutoCloseable {
     /** Podman starts several programs for this, so it is requested once. */
     private JsonNode podmanHost(long timeoutMs) throws IOException {
         if (podmanHost.isMissingNode() && isPodman()) {
-            podmanHost = client.ask(Request.get("/libpod/info"), timeoutMs).path("host");
+            podmanHost = client.call(Request.get("/libpod/info"), timeoutMs).path("host");
         }
         return podmanHost;
     }
@@ -164,14 +164,14 @@ final class ContainerEngine implements AutoCloseable {
         Request create = Request.post("/containers/create?name=" + name, spec.body());
         JsonNode created;
         try {
-            created = client.ask(create, RESPONSE_MAX_MS);
+            created = client.call(create, RESPONSE_MAX_MS);
         } catch (Refused e) {
             if (e.status() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;
             }
             // The image may have been removed since it was fetched.
             fetcher.fetch(spec.image(), launch.directories().task(), event -> {});
-            created = client.ask(create, RESPONSE_MAX_MS);
+            created = client.call(create, RESPONSE_MAX_MS);
         }
         created.path("Warnings").forEach(warning -> LOG.log(Level.WARNING, "{0}: {1}", name, warning.asText()));
     }
@@ -199,7 +199,7 @@ final class ContainerEngine implements AutoCloseable {
         }
         try {
             ContainerDirectories.handOver(spec.launch(), userOnMachine(name, spec, container));
-            client.ask(Request.post("/containers/" + name + "/start", null), RESPONSE_MAX_MS);
+            client.call(Request.post("/containers/" + name + "/start", null), RESPONSE_MAX_MS);
         } catch (IOException e) {
             delete(name);
             throw e;
@@ -210,7 +210,7 @@ final class ContainerEngine implements AutoCloseable {
         Owner user =
                 ContainerUser.resolve(client, name, container.at("/Config/User").asText());
         if (isPodman() && spec.hasHost("UsernsMode")) {
-            JsonNode details = client.ask(Request.get("/libpod/containers/" + name + "/json"), RESPONSE_MAX_MS);
+            JsonNode details = client.call(Request.get("/libpod/containers/" + name + "/json"), RESPONSE_MAX_MS);
             user = IdMapping.ofContainer(details.at("/HostConfig/IDMappings")).outside(user);
         }
         return engineIds().outside(user);
@@ -263,7 +263,7 @@ final class ContainerEngine implements AutoCloseable {
         String filters = Jackson.MAPPER.writeValueAsString(Map.of("label", List.of(CLIENT + "=" + owner)));
         Request list = Request.get("/containers/json?all=true&filters=" + EngineClient.encoded(filters));
         List<JsonNode> containers = new ArrayList<>();
-        for (JsonNode container : client.ask(list, LIST_MAX_MS)) {
+        for (JsonNode container : client.call(list, LIST_MAX_MS)) {
             if (!container.at("/Names/0").asText().endsWith(KEPT)) {
                 containers.add(container);
             }

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 final class ContainerExecSession implements ExecSession {
     private static final System.Logger LOG = System.getLogger(ContainerExecSession.class.getName());
     private static final int BUFFER_BYTES = 8_192;
-    private static final long ANSWER_MAX_MS = 10_000;
+    private static final long RESPONSE_MAX_MS = 10_000;
     private static final long LOOK_NS = 20_000_000;
     private static final int RESIZES_MAX = 100;
 
@@ -63,7 +63,7 @@ final class ContainerExecSession implements ExecSession {
     /** The API cannot end a command, but names its process, which a client with the right to do so kills. */
     private void killProcesses() {
         try {
-            JsonNode state = engine.ask(EngineClient.Request.get("/exec/" + id + "/json"), ANSWER_MAX_MS);
+            JsonNode state = engine.call(EngineClient.Request.get("/exec/" + id + "/json"), RESPONSE_MAX_MS);
             long pid = state.path("Pid").asLong();
             String container = state.path("ContainerID").asText();
             // In another pid namespace than the engine's, the number means another process.
@@ -83,11 +83,11 @@ final class ContainerExecSession implements ExecSession {
 
     /** The engine knows it shortly after the output has ended. */
     private int exitCode() throws IOException {
-        long endNs = System.nanoTime() + ANSWER_MAX_MS * 1_000_000;
-        JsonNode state = engine.ask(EngineClient.Request.get("/exec/" + id + "/json"), ANSWER_MAX_MS);
+        long endNs = System.nanoTime() + RESPONSE_MAX_MS * 1_000_000;
+        JsonNode state = engine.call(EngineClient.Request.get("/exec/" + id + "/json"), RESPONSE_MAX_MS);
         while (state.path("Running").asBoolean() && System.nanoTime() < endNs) {
             LockSupport.parkNanos(LOOK_NS);
-            state = engine.ask(EngineClient.Request.get("/exec/" + id + "/json"), ANSWER_MAX_MS);
+            state = engine.call(EngineClient.Request.get("/exec/" + id + "/json"), RESPONSE_MAX_MS);
         }
         return state.path("ExitCode").asInt();
     }
@@ -96,8 +96,8 @@ final class ContainerExecSession implements ExecSession {
     public OutputStream input() {
         return new OutputStream() {
             @Override
-            public void write(int one) throws IOException {
-                write(new byte[] {(byte) one}, 0, 1);
+            public void write(int b) throws IOException {
+                write(new byte[] {(byte) b}, 0, 1);
             }
 
             @Override
@@ -128,7 +128,7 @@ final class ContainerExecSession implements ExecSession {
         var request = EngineClient.Request.post("/exec/" + id + "/resize?h=" + rows + "&w=" + columns, null);
         for (int left = RESIZES_MAX; left > 0 && !exit.isDone(); left--) {
             try {
-                engine.ask(request, ANSWER_MAX_MS);
+                engine.call(request, RESPONSE_MAX_MS);
                 return;
             } catch (IOException e) {
                 LOG.log(Level.DEBUG, "a terminal in a container keeps its size", e);

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** A task in a container. Any thread. */
 final class ContainerTask implements RunningTask {
-    private static final long ANSWER_MAX_MS = 60_000;
+    private static final long RESPONSE_MAX_MS = 60_000;
     private static final long STATS_MAX_MS = 10_000;
 
     private final EngineClient engine;
@@ -61,7 +61,7 @@ final class ContainerTask implements RunningTask {
         }
         String name = "SIG" + SignalName.bare(signal);
         try {
-            engine.ask(Request.post(path("/kill?signal=" + name), null), ANSWER_MAX_MS);
+            engine.call(Request.post(path("/kill?signal=" + name), null), RESPONSE_MAX_MS);
         } catch (IOException e) {
             if (isRunning()) {
                 throw DriverFault.passing("the container " + id + " got no " + signal + ": " + e.getMessage());
@@ -71,7 +71,7 @@ final class ContainerTask implements RunningTask {
 
     private boolean isRunning() throws DriverFault {
         try {
-            return engine.ask(Request.get(path("/json")), ANSWER_MAX_MS)
+            return engine.call(Request.get(path("/json")), RESPONSE_MAX_MS)
                     .at("/State/Running")
                     .asBoolean();
         } catch (Refused e) {
@@ -95,7 +95,7 @@ final class ContainerTask implements RunningTask {
     public Optional<String> address() throws DriverFault {
         try {
             JsonNode networks =
-                    engine.ask(Request.get(path("/json")), STATS_MAX_MS).at("/NetworkSettings/Networks");
+                    engine.call(Request.get(path("/json")), STATS_MAX_MS).at("/NetworkSettings/Networks");
             return Stream.of("IPAddress", "GlobalIPv6Address")
                     .flatMap(field -> networks.findValuesAsText(field).stream())
                     .filter(address -> !address.isEmpty())
@@ -111,7 +111,7 @@ final class ContainerTask implements RunningTask {
             return TaskStats.NONE;
         }
         try {
-            JsonNode use = engine.ask(Request.get(path("/stats?stream=false&one-shot=true")), STATS_MAX_MS);
+            JsonNode use = engine.call(Request.get(path("/stats?stream=false&one-shot=true")), STATS_MAX_MS);
             JsonNode memory = use.at("/memory_stats/usage");
             JsonNode cpuTime = use.at("/cpu_stats/cpu_usage/total_usage");
             if (!memory.isNumber() || !cpuTime.isNumber()) {
@@ -132,7 +132,7 @@ final class ContainerTask implements RunningTask {
             return counters.path("anon").asLong() + counters.path("file_mapped").asLong();
         }
         try {
-            JsonNode top = engine.ask(Request.get(path("/top?ps_args=pid,rss")), STATS_MAX_MS);
+            JsonNode top = engine.call(Request.get(path("/top?ps_args=pid,rss")), STATS_MAX_MS);
             long kibibytes = 0;
             for (JsonNode process : top.path("Processes")) {
                 kibibytes += process.path(1).asLong();
@@ -152,7 +152,7 @@ final class ContainerTask implements RunningTask {
                 "Tty", command.hasTerminal(),
                 "Cmd", command.words());
         try {
-            String execId = engine.ask(Request.post(path("/exec"), body), ANSWER_MAX_MS)
+            String execId = engine.call(Request.post(path("/exec"), body), RESPONSE_MAX_MS)
                     .path("Id")
                     .asText();
             Map<String, String> upgrade = Map.of("Connection", "Upgrade", "Upgrade", "tcp");

@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies the output of containers and learns when they end. For each of them the engine holds two answers, which one
- * thread reads. If the engine is restarted, both are asked for again.
+ * Copies the output of containers and learns when they end. For each of them the engine holds two responses, which one
+ * thread reads. If the engine is restarted, both are requested again.
  */
 final class ContainerWatch implements AutoCloseable {
     static final String RUN = "steppe.run";
@@ -31,7 +31,7 @@ final class ContainerWatch implements AutoCloseable {
     private static final String MAX_FILE_BYTES = "steppe.max_file_bytes";
 
     private static final System.Logger LOG = System.getLogger(ContainerWatch.class.getName());
-    private static final long ANSWER_MAX_MS = 60_000;
+    private static final long RESPONSE_MAX_MS = 60_000;
     private static final long OUTPUT_MAX_S = 10;
     private static final long AGAIN_S = 2;
 
@@ -81,7 +81,7 @@ final class ContainerWatch implements AutoCloseable {
         CompletableFuture<TaskExit> fresh = new CompletableFuture<>();
         CompletableFuture<TaskExit> known = exits.putIfAbsent(id, fresh);
         if (known == null) {
-            ask(id, target, fresh);
+            request(id, target, fresh);
         }
         return new ContainerTask(engine, id, known == null ? fresh : known, () -> {
             removal.close();
@@ -90,7 +90,7 @@ final class ContainerWatch implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // What follows ends in the task's exit, whatever happens.
-    private void ask(String id, Target target, CompletableFuture<TaskExit> exit) {
+    private void request(String id, Target target, CompletableFuture<TaskExit> exit) {
         try {
             ContainerOutput output =
                     ContainerOutput.resume(target.stdout, target.stderr, target.limits, target.position);
@@ -101,7 +101,7 @@ final class ContainerWatch implements AutoCloseable {
             copied.whenComplete((status, fault) -> output.close());
             // Podman 4 uses a whole processor while it waits for any other condition.
             SocketChannel waiting = engine.open(Request.post("/containers/" + id + "/wait?condition=next-exit", null));
-            reader.read(waiting, answer -> answer.position(answer.limit()))
+            reader.read(waiting, response -> response.position(response.limit()))
                     .applyToEither(copied, status -> status) // It may have ended before the engine began to wait.
                     .thenCompose(ended -> copied.completeOnTimeout(ended, OUTPUT_MAX_S, TimeUnit.SECONDS))
                     .thenRunAsync(() -> {
@@ -130,13 +130,13 @@ final class ContainerWatch implements AutoCloseable {
         });
     }
 
-    /** The engine closed its answers: the container has ended, or the engine. */
+    /** The engine closed its responses: the container has ended, or the engine. */
     private void ended(String id, Target target, CompletableFuture<TaskExit> exit) {
         try {
-            JsonNode state = engine.ask(Request.get("/containers/" + id + "/json"), ANSWER_MAX_MS)
+            JsonNode state = engine.call(Request.get("/containers/" + id + "/json"), RESPONSE_MAX_MS)
                     .path("State");
             if (state.path("Running").asBoolean() && !isClosed) {
-                CompletableFuture.delayedExecutor(AGAIN_S, TimeUnit.SECONDS).execute(() -> ask(id, target, exit));
+                CompletableFuture.delayedExecutor(AGAIN_S, TimeUnit.SECONDS).execute(() -> request(id, target, exit));
                 return;
             }
             exit.complete(TaskExit.of(

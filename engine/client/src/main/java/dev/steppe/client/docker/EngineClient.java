@@ -154,14 +154,14 @@ final class EngineClient {
     }
 
     /** The response as JSON; missing if it is empty. */
-    JsonNode ask(Request request, long timeoutMs) throws IOException {
+    JsonNode call(Request request, long timeoutMs) throws IOException {
         return parsed(download(request, timeoutMs));
     }
 
     /** The same, but missing if the engine does not have what the request names. */
     JsonNode find(Request request, long timeoutMs) throws IOException {
         try {
-            return ask(request, timeoutMs);
+            return call(request, timeoutMs);
         } catch (Refused e) {
             if (e.status() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;

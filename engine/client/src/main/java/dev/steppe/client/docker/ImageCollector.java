@@ -138,7 +138,7 @@ final class ImageCollector implements AutoCloseable {
         if (idle(idleMinMs).isEmpty()) {
             return;
         }
-        JsonNode containers = engine.ask(Request.get("/containers/json?all=true"), RESPONSE_MAX_MS);
+        JsonNode containers = engine.call(Request.get("/containers/json?all=true"), RESPONSE_MAX_MS);
         for (Image image : idle(idleMinMs)) {
             if (!isInUse(image, containers) && remove(image)) {
                 forget(image);

@@ -32,8 +32,8 @@ final class StreamReader implements AutoCloseable {
     }
 
     /**
-     * Reads the answer on {@code channel} and gives its body to {@code body}, on the reader's thread. Completes with
-     * the status when the answer has ended, however it did.
+     * Reads the response on {@code channel} and gives its body to {@code body}, on the reader's thread. Completes with
+     * the status when the response has ended, however it did.
      */
     CompletableFuture<Integer> read(SocketChannel channel, ResponseDecoder.Body body) {
         Stream stream = new Stream(channel, new ResponseDecoder(body), new CompletableFuture<>());

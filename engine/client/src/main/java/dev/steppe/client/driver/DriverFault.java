@@ -2,15 +2,15 @@ package dev.steppe.client.driver;
 
 import dev.steppe.base.OperatingFault;
 
-/** A driver could not do what it was asked for. The message is one sentence: what is wrong, where, and what to do. */
+/** A driver could not do what was requested. The message states what is wrong, where, and what to do. */
 public final class DriverFault extends OperatingFault {
     private static final long serialVersionUID = 1L;
 
     private final boolean isLasting;
 
-    private DriverFault(String message, boolean isLasting) {
+    private DriverFault(String message, boolean isPermanent) {
         super(message);
-        this.isLasting = isLasting;
+        this.isLasting = isPermanent;
     }
 
     /** A fault that another attempt would meet again, such as an invalid option: the task fails without restarts. */

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  *
  * @param detected whether what it needs is installed; if not, the node does not have the driver
  * @param healthy whether it can start tasks now
- * @param description why it is not healthy, or what it cannot do here; a sentence for people, possibly empty
+ * @param description why it is not healthy, or what it cannot do here; a message for people, possibly empty
  * @param attributes attributes of the node, such as {@code driver.java.version}
  */
 public record DriverStatus(

@@ -45,7 +45,7 @@ public abstract class TaskDriverContract {
     /** The config of a task that runs {@code script} in a POSIX shell which has the command {@code sleep}. */
     protected abstract TaskOptions config(String script);
 
-    /** The promises that the driver breaks, one sentence each. */
+    /** The promises that the driver breaks, one message each. */
     public final List<String> breaches() throws IOException, InterruptedException {
         try {
             Files.createDirectories(scratch.resolve("driver"));
@@ -225,9 +225,9 @@ public abstract class TaskDriverContract {
                 new TaskLimits(100, 100, List.of(), 64 * MIB, 64 * MIB));
     }
 
-    private void unless(boolean isKept, String breach) {
+    private void unless(boolean isKept, String violation) {
         if (!isKept) {
-            breaches.add(breach);
+            breaches.add(violation);
         }
     }
 

@@ -6,7 +6,7 @@ package dev.steppe.client.driver;
  * @param exitCode the code of its main process; 128 + n after signal n; {@link #UNKNOWN} if nobody saw it end
  * @param signal the number of the signal that ended it; 0 if none did
  * @param oomKilled whether it was killed because it had reached its memory limit
- * @param reason a sentence for people if the numbers do not explain it; else empty
+ * @param reason a message for people if the numbers do not explain it; else empty
  */
 public record TaskExit(int exitCode, int signal, boolean oomKilled, String reason) {
     /** Exit code of a task that ended unseen, for instance because the machine was restarted. */

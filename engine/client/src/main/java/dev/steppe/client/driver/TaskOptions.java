@@ -73,8 +73,8 @@ public final class TaskOptions {
             throw wrong(name, "a list of texts");
         }
         List<String> texts = new ArrayList<>();
-        for (Object one : list) {
-            texts.add(scalar(name, one));
+        for (Object item : list) {
+            texts.add(scalar(name, item));
         }
         return texts;
     }
@@ -87,8 +87,8 @@ public final class TaskOptions {
             if (!(part instanceof Map<?, ?> map)) {
                 throw wrong(name, "an object of texts");
             }
-            for (Map.Entry<?, ?> one : map.entrySet()) {
-                texts.put(String.valueOf(one.getKey()), scalar(name, one.getValue()));
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                texts.put(String.valueOf(entry.getKey()), scalar(name, entry.getValue()));
             }
         }
         return texts;
@@ -127,10 +127,10 @@ public final class TaskOptions {
 
     /** Refuses options that were not read, with the names that the driver knows. */
     public void refuseRest(String driver) throws DriverFault {
-        for (Map.Entry<String, Object> one : values.entrySet()) {
-            if (!known.contains(one.getKey()) && !isBlank(one.getValue())) {
-                throw DriverFault.lasting("the driver " + driver + " has no option \"" + one.getKey() + "\"; it knows "
-                        + String.join(", ", known));
+        for (Map.Entry<String, Object> entry : values.entrySet()) {
+            if (!known.contains(entry.getKey()) && !isBlank(entry.getValue())) {
+                throw DriverFault.lasting("the driver " + driver + " has no option \"" + entry.getKey()
+                        + "\"; it knows " + String.join(", ", known));
             }
         }
     }

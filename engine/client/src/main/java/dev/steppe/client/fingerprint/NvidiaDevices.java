@@ -54,10 +54,10 @@ final class NvidiaDevices {
         }
     }
 
-    private static List<DeviceGroup> groups(String answer) {
+    private static List<DeviceGroup> groups(String response) {
         Map<String, List<DeviceGroup.Instance>> instances = new TreeMap<>();
         Map<String, TreeMap<String, String>> attributes = new TreeMap<>();
-        for (String line : answer.lines().toList()) {
+        for (String line : response.lines().toList()) {
             String[] fields = line.split(",", -1);
             if (fields.length == 4) {
                 String name = fields[1].strip();

@@ -35,13 +35,13 @@ final class FoundServers {
 
     private final Map<Integer, Dialled> found = new TreeMap<>();
     private List<ServerPlace> known = List.of();
-    private boolean isAsking;
-    private long askedMs = Long.MIN_VALUE / 2;
+    private boolean isRequesting;
+    private long requestedMs = Long.MIN_VALUE / 2;
 
     private record Dialled(List<String> addresses, Transport.Dialling dialling) {}
 
     /**
-     * Asks nothing yet.
+     * Sends no request yet.
      *
      * @param owner queues the events of the links that are opened here
      * @param requestIds unused ids for the questions
@@ -65,23 +65,23 @@ final class FoundServers {
         if (event instanceof LinkEvent.Up up) {
             configured.put(up.memberId(), up.link());
             close(up.memberId());
-            askedMs = Long.MIN_VALUE / 2;
+            requestedMs = Long.MIN_VALUE / 2;
         } else if (event instanceof LinkEvent.Down down) {
             configured.remove(down.memberId(), down.link());
         }
     }
 
-    /** Asks again when it is time; returns the number of questions. */
+    /** Repeats the request when it is time; returns the number of requests. */
     int doWork(long nowMs) {
         boolean isMissing = requests.isLeaderMissing();
-        if (isAsking || !requests.hasLink() || nowMs - askedMs < (isMissing ? REPEAT_MISSING_MS : REPEAT_MS)) {
+        if (isRequesting || !requests.hasLink() || nowMs - requestedMs < (isMissing ? REPEAT_MISSING_MS : REPEAT_MS)) {
             return 0;
         }
-        isAsking = true;
-        askedMs = nowMs;
-        requests.ask(new FindServers(requestIds.getAsLong()), answer -> {
-            isAsking = false;
-            if (answer instanceof Servers servers && !servers.servers().isEmpty()) {
+        isRequesting = true;
+        requestedMs = nowMs;
+        requests.ask(new FindServers(requestIds.getAsLong()), response -> {
+            isRequesting = false;
+            if (response instanceof Servers servers && !servers.servers().isEmpty()) {
                 dial(servers.servers());
             }
         });

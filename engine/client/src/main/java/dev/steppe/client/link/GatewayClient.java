@@ -27,7 +27,8 @@ import org.agrona.concurrent.NanoClock;
  * thread-safe.
  *
  * <p>Every request is answered exactly once. It is sent again until {@code patienceMs} has passed if a server is busy
- * or not the leader. It is answered with {@code Unknown} if its link ended, or if there was no answer within that time.
+ * or not the leader. It is answered with {@code Unknown} if its link ended, or if there was no response within that
+ * time.
  */
 public final class GatewayClient implements WakeableAgent, ServerRequests {
     private static final int DRAIN_MAX = 1_024;
@@ -44,8 +45,8 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
     private long nextRequestId = 1;
 
     /** A client of {@code servers}; connects when its agent starts. */
-    public GatewayClient(String name, List<ServerLane> servers, Transport transport, NanoClock clock, long patienceMs) {
-        this(name, servers, transport, clock, patienceMs, found -> {});
+    public GatewayClient(String name, List<ServerLane> servers, Transport transport, NanoClock clock, long timeoutMs) {
+        this(name, servers, transport, clock, timeoutMs, found -> {});
     }
 
     private GatewayClient(
@@ -53,7 +54,7 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
             List<ServerLane> servers,
             Transport transport,
             NanoClock clock,
-            long patienceMs,
+            long timeoutMs,
             Consumer<List<ServerPlace>> onFound) {
         this.name = name;
         this.servers = List.copyOf(servers);
@@ -61,7 +62,7 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
         transport.announceLevel(ApplyRule.NEWEST_LEVEL);
         this.clock = clock;
         requests = new LeaderRequests(
-                new LeaderRequests.Route() {}, new LeaderRequests.Patience(patienceMs, patienceMs, true), this::nowMs);
+                new LeaderRequests.Route() {}, new LeaderRequests.Patience(timeoutMs, timeoutMs, true), this::nowMs);
         found = new FoundServers(
                 transport,
                 event -> inbox.offer(() -> event.deliver(requests)),
@@ -78,11 +79,11 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
      * A client that knows only where servers of its region are, not which.
      *
      * @param addresses where they accept requests, {@code host:port}
-     * @param patienceMs as for every client
+     * @param timeoutMs as for every client
      */
     public static GatewayClient of(
-            String name, List<String> addresses, Transport transport, NanoClock clock, long patienceMs) {
-        return of(name, addresses, transport, clock, patienceMs, found -> {});
+            String name, List<String> addresses, Transport transport, NanoClock clock, long timeoutMs) {
+        return of(name, addresses, transport, clock, timeoutMs, found -> {});
     }
 
     /** The same; {@code onFound} receives the servers of the region when they become known, and when they change. */
@@ -91,12 +92,12 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
             List<String> addresses,
             Transport transport,
             NanoClock clock,
-            long patienceMs,
+            long timeoutMs,
             Consumer<List<ServerPlace>> onFound) {
         List<ServerLane> servers = addresses.stream()
                 .map(address -> new ServerLane(UNKNOWN_ID, address))
                 .toList();
-        return new GatewayClient(name, servers, transport, clock, patienceMs, onFound);
+        return new GatewayClient(name, servers, transport, clock, timeoutMs, onFound);
     }
 
     @Override
@@ -135,11 +136,11 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
     }
 
     @Override
-    public void ask(LongFunction<Ask> ask, Consumer<Answer> answered) {
-        requests.ask(ask.apply(nextRequestId++), answered);
+    public void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
+        requests.ask(request.apply(nextRequestId++), onResponse);
     }
 
-    /** The number of requests without an answer. Owner thread only. */
+    /** The number of requests without a response. Owner thread only. */
     int unansweredCount() {
         return requests.unansweredCount();
     }

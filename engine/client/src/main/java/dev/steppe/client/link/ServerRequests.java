@@ -13,6 +13,8 @@ public interface ServerRequests {
     /** Runs {@code work} on the owner thread; false if the mailbox is full. Thread-safe. */
     boolean post(Runnable work);
 
-    /** Sends the request that {@code ask} makes of a request id; {@code answered} is called on the owner thread. */
-    void ask(LongFunction<Ask> ask, Consumer<Answer> answered);
+    /**
+     * Sends the request that {@code request} makes of a request id; {@code onResponse} is called on the owner thread.
+     */
+    void request(LongFunction<Ask> request, Consumer<Answer> onResponse);
 }

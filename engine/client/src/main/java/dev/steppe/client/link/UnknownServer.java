@@ -53,10 +53,10 @@ final class UnknownServer implements LinkListener {
     }
 
     @Override
-    public void onRefused(String address, String sentence) {
-        if (!sentence.equals(refusal)) { // The transport dials again, and mostly fails for the same reason.
-            refusal = sentence;
-            System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, "no link to {0}: {1}", address, sentence);
+    public void onRefused(String address, String message) {
+        if (!message.equals(refusal)) { // The transport dials again, and mostly fails for the same reason.
+            refusal = message;
+            System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, "no link to {0}: {1}", address, message);
         }
     }
 }

@@ -82,7 +82,7 @@ final class IsolationProbe {
             Process process = TaskEntry.builder(words).redirectErrorStream(true).start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            ProcessSignals.waitFor(process);
+            SignalSender.waitFor(process);
             return output.strip();
         }
     }

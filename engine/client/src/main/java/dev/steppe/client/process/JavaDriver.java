@@ -40,7 +40,7 @@ public final class JavaDriver extends IsolatingDriver {
     /** As the file {@code release} of the Java installation says, or else the program itself. */
     private static String version(Path java) throws IOException {
         Path release = java.toRealPath().resolveSibling("../release").normalize();
-        String text = Files.exists(release) ? Files.readString(release) : answer(java);
+        String text = Files.exists(release) ? Files.readString(release) : output(java);
         String marker = Files.exists(release) ? "JAVA_VERSION=\"" : "version \"";
         int start = text.indexOf(marker) + marker.length();
         int end = text.indexOf('"', start);
@@ -52,13 +52,13 @@ public final class JavaDriver extends IsolatingDriver {
     }
 
     /** Its first line is, for instance, {@code openjdk version "17.0.15" 2025-04-15}. */
-    private static String answer(Path java) throws IOException {
+    private static String output(Path java) throws IOException {
         Process process = new ProcessBuilder(java.toString(), "-version")
                 .redirectErrorStream(true)
                 .start();
         process.getOutputStream().close();
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (ProcessSignals.waitFor(process) != 0) {
+        if (SignalSender.waitFor(process) != 0) {
             throw new IOException("it answered " + text.lines().findFirst().orElse("nothing"));
         }
         return text;

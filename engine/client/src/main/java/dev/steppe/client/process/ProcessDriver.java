@@ -201,7 +201,7 @@ public abstract class ProcessDriver implements DriverValidator {
         }
     }
 
-    /** Whether this machine has what every driver of the package needs; else a sentence. */
+    /** Whether this machine has what every driver of the package needs; otherwise the reason. */
     static Optional<String> missing() {
         if (!Files.exists(Path.of("/proc/self/stat"))) {
             return Optional.of("it needs Linux");

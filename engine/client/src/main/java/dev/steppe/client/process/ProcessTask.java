@@ -51,7 +51,7 @@ final class ProcessTask implements RunningTask {
     public void kill() throws DriverFault {
         send("KILL", true);
         if (!run.exit().isDone()) {
-            ProcessSignals.killAll(groups, handle());
+            SignalSender.killAll(groups, handle());
         }
     }
 
@@ -63,7 +63,7 @@ final class ProcessTask implements RunningTask {
             Optional<ProcessIdentity> process =
                     isForGroup ? run.files().process() : run.files().mainProcess();
             if (process.isPresent() && process.get().isAlive()) {
-                ProcessSignals.send(
+                SignalSender.send(
                         name, List.of((isForGroup ? "-" : "") + process.get().pid()));
             }
         } catch (IOException e) {

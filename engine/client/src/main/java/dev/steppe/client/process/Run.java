@@ -95,7 +95,7 @@ final class Run {
         try {
             Optional<ProcessIdentity> process = files.process().filter(ProcessIdentity::isAlive);
             if (process.isPresent()) {
-                ProcessSignals.send("KILL", List.of("-" + process.get().pid()));
+                SignalSender.send("KILL", List.of("-" + process.get().pid()));
             }
         } catch (DamagedRecordException e) {
             end(TaskExit.unseen(RECORDS_LOST));
@@ -104,7 +104,7 @@ final class Run {
     }
 
     private void end(TaskExit how) {
-        ProcessSignals.killAll(groups, files.runId());
+        SignalSender.killAll(groups, files.runId());
         exit.complete(how);
     }
 }

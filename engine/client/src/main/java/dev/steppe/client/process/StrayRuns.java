@@ -36,7 +36,7 @@ final class StrayRuns {
             if (!runId.isEmpty() && isStray.test(runId)) {
                 LOG.log(Level.WARNING, "{0} is killed, since the client has no record of it", runId);
                 ProcessTree.kill(process);
-                ProcessSignals.killAll(groups, runId);
+                SignalSender.killAll(groups, runId);
             }
         });
     }

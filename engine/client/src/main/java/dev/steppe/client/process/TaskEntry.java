@@ -182,7 +182,7 @@ final class TaskEntry {
             try {
                 Process trial =
                         builder(List.of("env", "--default-signal", "true")).start();
-                return ProcessSignals.waitFor(trial) == 0 ? List.of("env", "--default-signal") : List.of();
+                return SignalSender.waitFor(trial) == 0 ? List.of("env", "--default-signal") : List.of();
             } catch (IOException e) {
                 return List.of();
             }

@@ -147,7 +147,7 @@ record TaskUser(String name, String uid, List<String> groups, String home) {
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return ProcessSignals.waitFor(process) == 0 ? output.strip() : "";
+            return SignalSender.waitFor(process) == 0 ? output.strip() : "";
         } catch (IOException e) {
             return "";
         }

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the thread that also owns its {@link ServerRequests}; only {@link #changed} is called by another one.
  */
 public final class ClientSession implements Agent, ClientListener {
-    /** Ended allocations that are remembered, so that a late answer does not start them again. */
+    /** Ended allocations that are remembered, so that a late response does not start them again. */
     private static final int ENDED_KEPT_MAX = 50;
 
     private static final long RETRY_MS = 500;
@@ -87,7 +87,7 @@ public final class ClientSession implements Agent, ClientListener {
     private long leaseEndMs = Long.MAX_VALUE;
     /** A connection was lost, or another leader has answered, whose state may have been restored from a backup. */
     private boolean isComparisonWanted;
-    /** An answer was older than an earlier one; registering again tells why. */
+    /** A response was older than an earlier one; registering again tells why. */
     private boolean isLogInDoubt;
     /** The last refusal of the machine; each is passed on once. */
     private String refusal = "";
@@ -132,7 +132,7 @@ public final class ClientSession implements Agent, ClientListener {
     /**
      * A session that begins with {@link #start}.
      *
-     * @param warnings receives a sentence for the operator when the servers refuse the machine
+     * @param warnings receives a message for the operator when the servers refuse the machine
      */
     public ClientSession(GatewayClient servers, NanoClock clock, Consumer<String> warnings) {
         this((ServerRequests) servers, clock, warnings);
@@ -185,9 +185,9 @@ public final class ClientSession implements Agent, ClientListener {
     private CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id, List<String> paths) {
         CompletableFuture<Map<String, Map<String, String>>> answered = new CompletableFuture<>();
         boolean isPosted = servers.post(() ->
-                servers.ask(requestId -> new GatewayMessage.ReadVariables(requestId, id, paths), answer -> {
+                servers.request(requestId -> new GatewayMessage.ReadVariables(requestId, id, paths), response -> {
                     try {
-                        Map<String, Map<String, String>> items = itemsOf(answer);
+                        Map<String, Map<String, String>> items = itemsOf(response);
                         variableWatch.add(id, paths);
                         answered.complete(items);
                     } catch (DriverFault fault) {
@@ -210,11 +210,11 @@ public final class ClientSession implements Agent, ClientListener {
         variableWatch.want(allocations);
     }
 
-    static Map<String, Map<String, String>> itemsOf(Answer answer) throws DriverFault {
-        if (answer instanceof GatewayMessage.Variables variables) {
+    static Map<String, Map<String, String>> itemsOf(Answer response) throws DriverFault {
+        if (response instanceof GatewayMessage.Variables variables) {
             return VariableItems.of(variables);
         }
-        if (!(answer instanceof GatewayMessage.Refused refused)) {
+        if (!(response instanceof GatewayMessage.Refused refused)) {
             throw DriverFault.passing("no server has answered with the variables of the task");
         }
         // The message of this code has the engine's id of the allocation, which users do not know.
@@ -266,10 +266,10 @@ public final class ClientSession implements Agent, ClientListener {
         long changeCount = client.nodeChangeCount();
         long seenBeforeIndex = seenIndex;
         RegisterNodes command = new RegisterNodes(List.of(client.node()));
-        servers.ask(requestId -> new GatewayMessage.Propose(requestId, command), answer -> {
-            isRegistered = answer instanceof GatewayMessage.Accepted;
+        servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
+            isRegistered = response instanceof GatewayMessage.Accepted;
             announcedChangeCount = isRegistered ? changeCount : announcedChangeCount;
-            if (answer instanceof GatewayMessage.Accepted accepted) {
+            if (response instanceof GatewayMessage.Accepted accepted) {
                 isLogInDoubt = false;
                 if (accepted.index() <= seenBeforeIndex) {
                     // A new entry below a known one: the region was restored, or has begun anew.
@@ -278,11 +278,11 @@ public final class ClientSession implements Agent, ClientListener {
                 }
             }
             registration.end(nowMs() + RETRY_MS);
-            String sentence = answer instanceof GatewayMessage.Refused refused ? refused.sentence() : "";
-            if (!sentence.isEmpty() && !sentence.equals(refusal)) {
-                warnings.accept("the servers refuse this machine: " + sentence);
+            String message = response instanceof GatewayMessage.Refused refused ? refused.sentence() : "";
+            if (!message.isEmpty() && !message.equals(refusal)) {
+                warnings.accept("the servers refuse this machine: " + message);
             }
-            refusal = sentence;
+            refusal = message;
         });
         return 1;
     }
@@ -291,9 +291,9 @@ public final class ClientSession implements Agent, ClientListener {
         List<String> nodeIds = List.of(client.node().id());
         long sentMs = nowMs();
         beatMs = sentMs;
-        servers.ask(requestId -> new GatewayMessage.Renew(requestId, nodeIds), answer -> {
+        servers.request(requestId -> new GatewayMessage.Renew(requestId, nodeIds), response -> {
             long dueMs = sentMs + RETRY_MS;
-            if (answer instanceof GatewayMessage.Renewed renewed) {
+            if (response instanceof GatewayMessage.Renewed renewed) {
                 client.contacted();
                 isRegistered = renewed.unregisteredIds().isEmpty();
                 dueMs = Math.max(dueMs, sentMs + renewed.ttlMs() / 2);
@@ -321,17 +321,18 @@ public final class ClientSession implements Agent, ClientListener {
         String nodeId = client.node().id();
         long sinceIndex = isEverythingWanted ? 0 : seenIndex;
         isEverythingWanted = false;
-        servers.ask(requestId -> new GatewayMessage.Watch(requestId, nodeId, sinceIndex), answer -> {
+        servers.request(requestId -> new GatewayMessage.Watch(requestId, nodeId, sinceIndex), response -> {
             boolean isNew = true;
-            if (answer instanceof Assigned assigned && assigned.index() >= seenIndex) {
+            if (response instanceof Assigned assigned && assigned.index() >= seenIndex) {
                 onAssigned(client, assigned);
-            } else if (answer instanceof AssignmentChanges changes && changes.sinceIndex() == seenIndex) {
+            } else if (response instanceof AssignmentChanges changes && changes.sinceIndex() == seenIndex) {
                 onChanges(client, changes);
             } else {
-                // An older answer is of a server that has lost the leadership without knowing it, or of a shorter log.
-                isLogInDoubt |= answer instanceof Assigned;
+                // An older response is of a server that has lost the leadership without knowing it, or of a shorter
+                // log.
+                isLogInDoubt |= response instanceof Assigned;
                 // The clock of a machine that was suspended shows no gap, but its connections have ended.
-                isComparisonWanted |= answer instanceof GatewayMessage.Unknown && !runs.isEmpty();
+                isComparisonWanted |= response instanceof GatewayMessage.Unknown && !runs.isEmpty();
                 isNew = false;
                 isEverythingWanted |= sinceIndex == 0;
             }
@@ -343,7 +344,7 @@ public final class ClientSession implements Agent, ClientListener {
     private void onAssigned(ClientRuntime client, Assigned assigned) {
         isComparisonWanted = true; // Also without allocations: the servers may await the end of a forgotten one.
         seenIndex = assigned.index();
-        client.disk().compare(); // A forced garbage collection ends with this answer, too.
+        client.disk().compare(); // A forced garbage collection ends with this response, too.
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
         for (Assignment assignment : assigned.assignments()) {
             wanted.add(assignment.id());
@@ -382,25 +383,25 @@ public final class ClientSession implements Agent, ClientListener {
         Assignment assignment = run.wanted;
         if (assignment != null && !run.isRequested && !run.hasEnded) {
             run.isRequested = true;
-            servers.ask(
+            servers.request(
                     requestId -> new GatewayMessage.ReadSpec(requestId, assignment.id()),
-                    answer -> onSpec(client, assignment, run, answer));
+                    response -> onSpec(client, assignment, run, response));
         }
     }
 
     private int compare(ClientRuntime client) {
         isComparisonWanted = false;
         String nodeId = client.node().id();
-        servers.ask(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId), answer -> {
-            if (answer instanceof GatewayMessage.AllocationStates known && !known.isRegionNew()) {
+        servers.request(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId), response -> {
+            if (response instanceof GatewayMessage.AllocationStates known && !known.isRegionNew()) {
                 known.states().forEach(state -> compare(client, state));
                 known.states().forEach(state -> orphans.remove(state.id()));
                 stopOrphans(client);
                 known.stoppedIds().forEach(id -> reportEnd(client, id));
-            } else if (answer instanceof GatewayMessage.Refused) { // By servers of an older build.
+            } else if (response instanceof GatewayMessage.Refused) { // By servers of an older build.
                 stopOrphans(client);
             } else {
-                isComparisonWanted |= !runs.isEmpty() || answer instanceof GatewayMessage.Unknown;
+                isComparisonWanted |= !runs.isEmpty() || response instanceof GatewayMessage.Unknown;
             }
             comparison.end(nowMs() + RETRY_MS);
         });
@@ -466,9 +467,9 @@ public final class ClientSession implements Agent, ClientListener {
         });
     }
 
-    private void onSpec(ClientRuntime client, Assignment assignment, Run run, Answer answer) {
+    private void onSpec(ClientRuntime client, Assignment assignment, Run run, Answer response) {
         run.isRequested = false;
-        if (answer instanceof GatewayMessage.Spec spec) {
+        if (response instanceof GatewayMessage.Spec spec) {
             run.jobVersion = spec.jobVersion();
             run.specHash = jobs.specHash(spec.job());
             run.deploymentId = spec.deploymentId();
@@ -490,7 +491,7 @@ public final class ClientSession implements Agent, ClientListener {
             }
             isEverythingWanted |= run.wanted != null && run.jobVersion < run.wanted.jobVersion();
         } else {
-            isEverythingWanted = true; // The next answer names the allocation again, if it is still wanted.
+            isEverythingWanted = true; // The next response names the allocation again, if it is still wanted.
         }
     }
 
@@ -514,11 +515,11 @@ public final class ClientSession implements Agent, ClientListener {
     private void send(ClientRuntime client, List<AllocationUpdate> updates) {
         if (taskStates.isDue(nowMs())) {
             Command command = taskStates.next();
-            servers.ask(requestId -> new GatewayMessage.Propose(requestId, command), answer -> {
-                if (answer instanceof GatewayMessage.Accepted) {
+            servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
+                if (response instanceof GatewayMessage.Accepted) {
                     taskStates.accepted();
                     send(client, updates);
-                } else if (answer instanceof GatewayMessage.Refused) {
+                } else if (response instanceof GatewayMessage.Refused) {
                     taskStates.refused();
                     send(client, updates);
                 } else {
@@ -534,9 +535,9 @@ public final class ClientSession implements Agent, ClientListener {
                     updates.stream()
                             .map(update -> AllocationReports.of(update, run(update.id()).deploymentId))
                             .toList());
-            servers.ask(
+            servers.request(
                     requestId -> new GatewayMessage.Propose(requestId, command),
-                    answer -> onReported(client, updates, answer instanceof GatewayMessage.Accepted));
+                    response -> onReported(client, updates, response instanceof GatewayMessage.Accepted));
         }
     }
 

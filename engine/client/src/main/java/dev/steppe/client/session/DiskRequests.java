@@ -45,7 +45,7 @@ public final class DiskRequests implements DiskPeers {
     @Override
     public CompletionStage<Disks> disks(List<AllocationId> ended) {
         return request(requestId -> new GatewayMessage.ReadDisks(requestId, nodeId.get(), ended))
-                .thenCompose(answer -> answer instanceof Disks disks
+                .thenCompose(response -> response instanceof Disks disks
                         ? CompletableFuture.completedFuture(disks)
                         : DiskPeers.NONE.disks(ended));
     }
@@ -53,14 +53,14 @@ public final class DiskRequests implements DiskPeers {
     @Override
     public CompletionStage<List<Predecessor>> predecessors(AllocationId id) {
         return request(requestId -> new GatewayMessage.ReadPredecessors(requestId, id))
-                .thenApply(answer -> {
-                    if (answer instanceof Predecessors found) {
+                .thenApply(response -> {
+                    if (response instanceof Predecessors found) {
                         return found.predecessors();
                     }
                     LOG.log(
                             Level.WARNING,
                             "a sticky disk starts empty: {0}",
-                            ((GatewayMessage.Refused) answer).sentence());
+                            ((GatewayMessage.Refused) response).sentence());
                     return List.of();
                 });
     }
@@ -70,12 +70,14 @@ public final class DiskRequests implements DiskPeers {
         return snapshots.open(source);
     }
 
-    /** The answer, which is a refusal if the servers are of an older build. Fails if there was none. */
+    /** The response, which is a refusal if the servers are of an older build. Fails if there was none. */
     private CompletionStage<Answer> request(LongFunction<Ask> request) {
         CompletableFuture<Answer> answered = new CompletableFuture<>();
-        boolean isPosted = servers.post(() -> servers.ask(request, answer -> {
-            if (answer instanceof Disks || answer instanceof Predecessors || answer instanceof GatewayMessage.Refused) {
-                answered.complete(answer);
+        boolean isPosted = servers.post(() -> servers.request(request, response -> {
+            if (response instanceof Disks
+                    || response instanceof Predecessors
+                    || response instanceof GatewayMessage.Refused) {
+                answered.complete(response);
             } else {
                 answered.completeExceptionally(new IOException("no server has answered"));
             }

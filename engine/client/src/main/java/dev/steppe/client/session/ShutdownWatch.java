@@ -10,12 +10,12 @@ import java.util.function.LongSupplier;
 
 /**
  * Learns from the servers which stopping allocations are to skip their shutdown delays. A stop never waits for the
- * answer, which cuts a running delay short. Owned by the thread of the session.
+ * response, which cuts a running delay short. Owned by the thread of the session.
  */
 final class ShutdownWatch {
     /** Most allocations have ended by then, and cost no request. */
     private static final long FIRST_MS = 250;
-    /** An operator may lose patience during a delay, and stop the job again. */
+    /** An operator may give up waiting during a delay, and stop the job again. */
     private static final long AGAIN_MS = 5_000;
 
     private final ServerRequests servers;
@@ -52,11 +52,11 @@ final class ShutdownWatch {
     }
 
     private void request(ClientRuntime client, AllocationId id) {
-        servers.ask(requestId -> new GatewayMessage.ReadShutdown(requestId, id), answer -> {
-            if (answer instanceof GatewayMessage.Shutdown shutdown && shutdown.skipsDelay()) {
+        servers.request(requestId -> new GatewayMessage.ReadShutdown(requestId, id), response -> {
+            if (response instanceof GatewayMessage.Shutdown shutdown && shutdown.skipsDelay()) {
                 client.skipShutdownDelay(id);
                 dueMs.remove(id);
-            } else if (answer instanceof GatewayMessage.Refused) {
+            } else if (response instanceof GatewayMessage.Refused) {
                 dueMs.remove(id); // By a server of an older build, or the allocation is gone.
             }
         });

@@ -89,26 +89,26 @@ final class VariableWatch {
         long number = ++requestCount;
         isWaiting = true;
         String nodeId = client.node().id();
-        servers.ask(requestId -> new GatewayMessage.WatchVariables(requestId, nodeId, known), answer -> {
+        servers.request(requestId -> new GatewayMessage.WatchVariables(requestId, nodeId, known), response -> {
             if (number == requestCount) {
                 isWaiting = false;
             }
-            if (answer instanceof GatewayMessage.ChangedVariables changed) {
+            if (response instanceof GatewayMessage.ChangedVariables changed) {
                 changed.changed().forEach(mark -> read(client, mark));
             } else {
-                dueMs = clockMs.getAsLong() + (answer instanceof GatewayMessage.Refused ? REFUSED_MS : RETRY_MS);
+                dueMs = clockMs.getAsLong() + (response instanceof GatewayMessage.Refused ? REFUSED_MS : RETRY_MS);
             }
         });
         return 1;
     }
 
-    /** An allocation whose variables cannot be read now is named again by the next answer. */
+    /** An allocation whose variables cannot be read now is named again by the next response. */
     private void read(ClientRuntime client, VariablesMark mark) {
         openReadCount++;
-        servers.ask(requestId -> new GatewayMessage.ReadVariables(requestId, mark.allocation()), answer -> {
+        servers.request(requestId -> new GatewayMessage.ReadVariables(requestId, mark.allocation()), response -> {
             openReadCount--;
             try {
-                client.variablesChanged(mark.allocation(), ClientSession.itemsOf(answer));
+                client.variablesChanged(mark.allocation(), ClientSession.itemsOf(response));
                 marks.put(mark.allocation(), mark.mark());
             } catch (DriverFault fault) {
                 dueMs = clockMs.getAsLong() + UNREAD_MS;

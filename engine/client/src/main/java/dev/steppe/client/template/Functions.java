@@ -99,7 +99,7 @@ final class Functions {
                         new Known(1, 1, (given, names) -> {
                             Map<String, String> items = items(given, names);
                             if (items == null) {
-                                throw TemplateFault.passing(
+                                throw TemplateFault.transientFault(
                                         "needs the variable " + given.text(0) + ", which does not exist");
                             }
                             return new Items(given.text(0), names.valueOf("NOMAD_NAMESPACE"), items);
@@ -251,13 +251,14 @@ final class Functions {
                                 2,
                                 2,
                                 (given, names) -> given.computed(
-                                        (one, from) -> Math.subtractExact(from, one), (one, from) -> from - one))),
+                                        (amount, from) -> Math.subtractExact(from, amount),
+                                        (amount, from) -> from - amount))),
                 entry(
                         "multiply",
                         new Known(
                                 2,
                                 2,
-                                (given, names) -> given.computed(Math::multiplyExact, (one, other) -> one * other))),
+                                (given, names) -> given.computed(Math::multiplyExact, (left, right) -> left * right))),
                 entry(
                         "divide",
                         new Known(

@@ -1,8 +1,8 @@
 package dev.steppe.client.template;
 
 import dev.steppe.budget.WorkBudget;
-import dev.steppe.client.template.Node.Expression;
-import dev.steppe.client.template.Node.Pipeline;
+import dev.steppe.client.template.TemplateNode.Expression;
+import dev.steppe.client.template.TemplateNode.Pipeline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,7 +34,7 @@ final class Rendering {
     private final WorkBudget budget;
     private final Functions functions;
     private final StringBuilder output = new StringBuilder();
-    private final Map<String, List<Node>> definitions;
+    private final Map<String, List<TemplateNode>> definitions;
     private Deque<Map<String, Value>> scopes = new ArrayDeque<>();
     /** What {@code $} stands for. */
     private @Nullable Object firstDot;
@@ -55,13 +55,13 @@ final class Rendering {
         CONTINUE
     }
 
-    Rendering(Map<String, List<Node>> definitions, Template.Variables variables, WorkBudget budget) {
+    Rendering(Map<String, List<TemplateNode>> definitions, Template.Variables variables, WorkBudget budget) {
         this.definitions = definitions;
         this.budget = budget;
         functions = new Functions(variables, budget);
     }
 
-    String render(List<Node> nodes) throws TemplateFault {
+    String render(List<TemplateNode> nodes) throws TemplateFault {
         scopes.push(new HashMap<>());
         try {
             write(nodes);
@@ -79,7 +79,7 @@ final class Rendering {
         output.append(text);
     }
 
-    private Then write(List<Node> nodes) throws TemplateFault {
+    private Then write(List<TemplateNode> nodes) throws TemplateFault {
         if (++levels > LEVELS_MAX) {
             throw new TemplateFault("includes its definitions more than " + LEVELS_MAX + " levels deep");
         }
@@ -88,25 +88,25 @@ final class Rendering {
         return then;
     }
 
-    private Then writeEach(List<Node> nodes) throws TemplateFault {
-        for (Node node : nodes) {
+    private Then writeEach(List<TemplateNode> nodes) throws TemplateFault {
+        for (TemplateNode node : nodes) {
             budget.spend(WorkBudget.VALUE_STEPS);
             Then then = Then.GO_ON;
-            if (node instanceof Node.Text text) {
+            if (node instanceof TemplateNode.Text text) {
                 append(text.text());
-            } else if (node instanceof Node.Output one) {
-                Object value = value(one.pipeline());
-                if (one.pipeline().names().isEmpty()) {
+            } else if (node instanceof TemplateNode.Output output) {
+                Object value = value(output.pipeline());
+                if (output.pipeline().names().isEmpty()) {
                     charge(value, true, 0); // A map may have become deeper since a function returned it.
                     append(Values.text(value, budget));
                 }
-            } else if (node instanceof Node.Choice choice) {
+            } else if (node instanceof TemplateNode.Choice choice) {
                 then = choose(choice);
-            } else if (node instanceof Node.Loop loop) {
+            } else if (node instanceof TemplateNode.Loop loop) {
                 then = loop(loop);
-            } else if (node instanceof Node.Inclusion inclusion) {
+            } else if (node instanceof TemplateNode.Inclusion inclusion) {
                 include(inclusion);
-            } else if (node instanceof Node.Jump jump) {
+            } else if (node instanceof TemplateNode.Jump jump) {
                 then = jump.isBreak() ? Then.BREAK : Then.CONTINUE;
             }
             if (then != Then.GO_ON) {
@@ -117,9 +117,9 @@ final class Rendering {
     }
 
     /** A definition sees none of the variables around its inclusion. */
-    private void include(Node.Inclusion inclusion) throws TemplateFault {
+    private void include(TemplateNode.Inclusion inclusion) throws TemplateFault {
         budget.spend((long) WorkBudget.VALUE_STEPS + inclusion.name().length());
-        List<Node> definition = definitions.get(inclusion.name());
+        List<TemplateNode> definition = definitions.get(inclusion.name());
         if (definition == null) {
             throw new TemplateFault("includes \"" + inclusion.name() + "\", which it does not define");
         }
@@ -136,7 +136,7 @@ final class Rendering {
         firstDot = outerFirstDot;
     }
 
-    private Then choose(Node.Choice choice) throws TemplateFault {
+    private Then choose(TemplateNode.Choice choice) throws TemplateFault {
         scopes.push(new HashMap<>());
         Object outerDot = dot;
         Object value = value(choice.condition());
@@ -148,7 +148,7 @@ final class Rendering {
         return then;
     }
 
-    private Then loop(Node.Loop loop) throws TemplateFault {
+    private Then loop(TemplateNode.Loop loop) throws TemplateFault {
         Object outerDot = dot;
         Object elements = eval(loop.elements().value());
         if (elements instanceof Long count) {
@@ -227,18 +227,18 @@ final class Rendering {
             return dot;
         } else if (expression instanceof Expression.Variable variable) {
             return variable.name().equals("$") ? firstDot : variable(variable.name()).content;
-        } else if (expression instanceof Expression.Member member) {
-            budget.spend(member.name().length());
-            Object owner = eval(member.of());
+        } else if (expression instanceof Expression.Member field) {
+            budget.spend(field.name().length());
+            Object owner = eval(field.of());
             // The dot of a template has no value, and that is no fault.
-            return owner == null && dot == null && isOfDot(member) ? null : Values.member(owner, member.name(), budget);
+            return owner == null && dot == null && isOfDot(field) ? null : Values.field(owner, field.name(), budget);
         }
         return call((Expression.Call) expression);
     }
 
     private static boolean isOfDot(Expression expression) {
-        return expression instanceof Expression.Member member
-                ? isOfDot(member.of())
+        return expression instanceof Expression.Member field
+                ? isOfDot(field.of())
                 : expression instanceof Expression.Dot;
     }
 
@@ -246,8 +246,8 @@ final class Rendering {
         boolean isAnd = call.function().equals("and");
         boolean isLogical = isAnd || call.function().equals("or");
         List<@Nullable Object> arguments = new ArrayList<>();
-        for (Expression one : call.arguments()) {
-            Object argument = eval(one);
+        for (Expression expression : call.arguments()) {
+            Object argument = eval(expression);
             if (isLogical && Values.isTrue(argument) != isAnd) {
                 return argument; // The others are not evaluated.
             }

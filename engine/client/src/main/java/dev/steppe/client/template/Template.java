@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A template that was read without a fault. Immutable. */
 public final class Template {
-    private final List<Node> nodes;
-    private final Map<String, List<Node>> definitions;
+    private final List<TemplateNode> nodes;
+    private final Map<String, List<TemplateNode>> definitions;
 
-    private Template(List<Node> nodes, Map<String, List<Node>> definitions) {
+    private Template(List<TemplateNode> nodes, Map<String, List<TemplateNode>> definitions) {
         this.definitions = definitions;
         this.nodes = nodes;
     }

@@ -2,35 +2,35 @@ package dev.steppe.client.template;
 
 import dev.steppe.base.OperatingFault;
 
-/** A template that cannot be read or rendered. The sentence goes on after "the template of FILE". */
+/** A template that cannot be read or rendered. The message goes on after "the template of FILE". */
 public final class TemplateFault extends OperatingFault {
     private static final long serialVersionUID = 1L;
 
-    private final boolean isPassing;
+    private final boolean isTransient;
 
     TemplateFault(String message) {
         super(message);
-        isPassing = false;
+        isTransient = false;
     }
 
     /** The template needs something that does not exist yet. */
-    private TemplateFault(String message, boolean isPassing) {
+    private TemplateFault(String message, boolean isTransient) {
         super(message);
-        this.isPassing = isPassing;
+        this.isTransient = isTransient;
     }
 
     /** The variables that a template reads are not available, as {@code cause} says. */
     public TemplateFault(OperatingFault cause) {
         super(String.valueOf(cause.getMessage()), cause);
-        isPassing = true;
+        isTransient = true;
     }
 
-    static TemplateFault passing(String message) {
+    static TemplateFault transientFault(String message) {
         return new TemplateFault(message, true);
     }
 
     /** Whether the same template may be rendered later. */
-    public boolean isPassing() {
-        return isPassing;
+    public boolean isTransient() {
+        return isTransient;
     }
 }

@@ -1,8 +1,8 @@
 package dev.steppe.client.template;
 
 import dev.steppe.client.template.ActionScanner.Part;
-import dev.steppe.client.template.Node.Expression;
-import dev.steppe.client.template.Node.Pipeline;
+import dev.steppe.client.template.TemplateNode.Expression;
+import dev.steppe.client.template.TemplateNode.Pipeline;
 import dev.steppe.client.template.Token.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,7 +18,7 @@ final class TemplateParser {
     private static final Set<String> BLOCKS = Set.of("if", "with", "range");
 
     private final List<Part> parts;
-    private final Map<String, List<Node>> definitions = new LinkedHashMap<>();
+    private final Map<String, List<TemplateNode>> definitions = new LinkedHashMap<>();
     private int next;
     private int depth;
     /** The action that is being read. */
@@ -30,8 +30,8 @@ final class TemplateParser {
         this.parts = parts;
     }
 
-    List<Node> parse() throws TemplateFault {
-        List<Node> nodes = nodes();
+    List<TemplateNode> parse() throws TemplateFault {
+        List<TemplateNode> nodes = nodes();
         if (next < parts.size()) {
             throw new TemplateFault("has " + action.source() + " without a block that it belongs to");
         }
@@ -39,19 +39,19 @@ final class TemplateParser {
     }
 
     /** What {@code define} and {@code block} have named, once the template is parsed. */
-    Map<String, List<Node>> definitions() {
+    Map<String, List<TemplateNode>> definitions() {
         return definitions;
     }
 
     /** Reads up to {@code end} or {@code else}, which then is the current action, or to the end of the template. */
-    private List<Node> nodes() throws TemplateFault {
-        List<Node> nodes = new ArrayList<>();
+    private List<TemplateNode> nodes() throws TemplateFault {
+        List<TemplateNode> nodes = new ArrayList<>();
         while (next < parts.size()) {
             Part part = parts.get(next);
             if (!part.isAction()) {
                 next++;
                 if (!part.text().isEmpty()) {
-                    nodes.add(new Node.Text(part.text()));
+                    nodes.add(new TemplateNode.Text(part.text()));
                 }
                 continue;
             }
@@ -71,13 +71,13 @@ final class TemplateParser {
         return nodes;
     }
 
-    private Node node(@Nullable Token first) throws TemplateFault {
+    private TemplateNode node(@Nullable Token first) throws TemplateFault {
         if (first != null && BLOCKS.contains(first.text()) && first.kind() == Kind.WORD) {
             token++;
             return block(first.text());
         } else if (first != null && (first.isWord("template") || first.isWord("block"))) {
-            Node.Inclusion inclusion =
-                    new Node.Inclusion(name(), peek() == null ? new Expression.Constant(null) : value());
+            TemplateNode.Inclusion inclusion =
+                    new TemplateNode.Inclusion(name(), peek() == null ? new Expression.Constant(null) : value());
             finish();
             if (first.isWord("block")) {
                 define(inclusion.name());
@@ -86,27 +86,27 @@ final class TemplateParser {
         } else if (first != null && (first.isWord("break") || first.isWord("continue"))) {
             token++;
             finish();
-            return new Node.Jump(first.isWord("break"));
+            return new TemplateNode.Jump(first.isWord("break"));
         }
         Pipeline pipeline = pipeline();
         finish();
-        return new Node.Output(pipeline);
+        return new TemplateNode.Output(pipeline);
     }
 
-    private Node block(String keyword) throws TemplateFault {
+    private TemplateNode block(String keyword) throws TemplateFault {
         enter();
         Part begin = action;
         Pipeline pipeline = pipeline();
         finish();
-        List<Node> body = nodes();
-        List<Node> otherwise = List.of();
+        List<TemplateNode> body = nodes();
+        List<TemplateNode> otherwise = List.of();
         if (next < parts.size() && action.tokens().get(0).isWord("else")) {
             next++;
             token = 1;
             Token after = peek();
             if (after != null && BLOCKS.contains(after.text()) && !keyword.equals("range")) {
                 token++;
-                Node nested = block(after.text()); // Its end is that of the whole.
+                TemplateNode nested = block(after.text()); // Its end is that of the whole.
                 depth--;
                 return choice(keyword, pipeline, body, List.of(nested));
             }
@@ -132,7 +132,7 @@ final class TemplateParser {
         enter();
         Part begin = action;
         finish();
-        List<Node> body = nodes();
+        List<TemplateNode> body = nodes();
         end(begin);
         if (definitions.put(name, body) != null) {
             throw new TemplateFault("defines \"" + name + "\" twice");
@@ -150,10 +150,11 @@ final class TemplateParser {
         depth--;
     }
 
-    private static Node choice(String keyword, Pipeline pipeline, List<Node> body, List<Node> otherwise) {
+    private static TemplateNode choice(
+            String keyword, Pipeline pipeline, List<TemplateNode> body, List<TemplateNode> otherwise) {
         return keyword.equals("range")
-                ? new Node.Loop(pipeline, body, otherwise)
-                : new Node.Choice(pipeline, keyword.equals("with"), body, otherwise);
+                ? new TemplateNode.Loop(pipeline, body, otherwise)
+                : new TemplateNode.Choice(pipeline, keyword.equals("with"), body, otherwise);
     }
 
     private void enter() throws TemplateFault {
@@ -172,8 +173,8 @@ final class TemplateParser {
     }
 
     private boolean take(String sign) {
-        Token one = peek();
-        boolean isThere = one != null && one.is(sign);
+        Token next = peek();
+        boolean isThere = next != null && next.is(sign);
         token += isThere ? 1 : 0;
         return isThere;
     }
@@ -192,8 +193,8 @@ final class TemplateParser {
     private Pipeline pipeline() throws TemplateFault {
         int start = token;
         List<String> names = new ArrayList<>();
-        for (Token one = peek(); one != null && one.kind() == Kind.VARIABLE; one = peek()) {
-            names.add(one.text());
+        for (Token next = peek(); next != null && next.kind() == Kind.VARIABLE; next = peek()) {
+            names.add(next.text());
             token++;
             if (!take(",")) {
                 break;
@@ -222,7 +223,7 @@ final class TemplateParser {
         if (first != null && first.kind() == Kind.WORD && !isConstant(first)) {
             token++;
             List<Expression> arguments = new ArrayList<>();
-            for (Token one = peek(); one != null && !one.is("|") && !one.is(")"); one = peek()) {
+            for (Token token = peek(); token != null && !token.is("|") && !token.is(")"); token = peek()) {
                 arguments.add(operand());
             }
             if (last != null) {
@@ -255,12 +256,12 @@ final class TemplateParser {
             case WORD -> word(first);
             case SIGN -> parenthesized(first);
         };
-        int members = 0;
-        for (Token one = peek(); one != null && one.kind() == Kind.MEMBER && one.isAttached(); one = peek()) {
-            value = new Expression.Member(value, one.text());
+        int fields = 0;
+        for (Token next = peek(); next != null && next.kind() == Kind.MEMBER && next.isAttached(); next = peek()) {
+            value = new Expression.Member(value, next.text());
             token++;
-            members++;
-            refuseBeyond(members);
+            fields++;
+            refuseBeyond(fields);
         }
         return value;
     }

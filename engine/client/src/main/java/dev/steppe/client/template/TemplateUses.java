@@ -1,6 +1,6 @@
 package dev.steppe.client.template;
 
-import dev.steppe.client.template.Node.Expression;
+import dev.steppe.client.template.TemplateNode.Expression;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class TemplateUses {
      */
     public record Call(String function, String argument, boolean isConditional) {}
 
-    TemplateUses(List<Node> nodes, Collection<List<Node>> definitions) {
+    TemplateUses(List<TemplateNode> nodes, Collection<List<TemplateNode>> definitions) {
         visit(nodes, false);
         definitions.forEach(definition -> visit(definition, true));
     }
@@ -35,17 +35,17 @@ public final class TemplateUses {
         return computedCalls.contains(function);
     }
 
-    private void visit(List<Node> nodes, boolean isConditional) {
-        for (Node node : nodes) {
-            if (node instanceof Node.Output output) {
+    private void visit(List<TemplateNode> nodes, boolean isConditional) {
+        for (TemplateNode node : nodes) {
+            if (node instanceof TemplateNode.Output output) {
                 visit(output.pipeline().value(), isConditional);
-            } else if (node instanceof Node.Choice choice) {
+            } else if (node instanceof TemplateNode.Choice choice) {
                 visit(choice.condition().value(), isConditional);
                 visit(choice.then(), true);
                 visit(choice.otherwise(), true);
-            } else if (node instanceof Node.Inclusion inclusion) {
+            } else if (node instanceof TemplateNode.Inclusion inclusion) {
                 visit(inclusion.dot(), isConditional);
-            } else if (node instanceof Node.Loop loop) {
+            } else if (node instanceof TemplateNode.Loop loop) {
                 visit(loop.elements().value(), isConditional);
                 visit(loop.body(), true);
                 visit(loop.whenEmpty(), true);
@@ -54,8 +54,8 @@ public final class TemplateUses {
     }
 
     private void visit(Expression expression, boolean isConditional) {
-        if (expression instanceof Expression.Member member) {
-            visit(member.of(), isConditional);
+        if (expression instanceof Expression.Member field) {
+            visit(field.of(), isConditional);
         } else if (expression instanceof Expression.Call call
                 && !call.arguments().isEmpty()) {
             if (call.arguments().get(0) instanceof Expression.Constant first && first.value() instanceof String text) {

@@ -63,26 +63,26 @@ final class Values {
         return text.append(value == null ? "<nil>" : value.toString());
     }
 
-    /** What {@code range} goes through: positions and elements, or names and members. */
+    /** What {@code range} goes through: positions and elements, or names and fields. */
     static List<Map.Entry<Object, Object>> entries(@Nullable Object value) throws TemplateFault {
         List<Map.Entry<Object, Object>> entries = new ArrayList<>();
         if (value instanceof List<?> list) {
             long position = 0;
-            for (Object one : list) {
-                entries.add(new SimpleEntry<>(position++, one));
+            for (Object item : list) {
+                entries.add(new SimpleEntry<>(position++, item));
             }
         } else if (value instanceof Items items) {
             items.keySet().forEach(key -> entries.add(new SimpleEntry<>(key, items.item(key))));
         } else if (value instanceof Map<?, ?> map) {
-            map.forEach((name, member) -> entries.add(new SimpleEntry<>(name, member)));
+            map.forEach((name, field) -> entries.add(new SimpleEntry<>(name, field)));
         } else if (value != null) {
             throw new TemplateFault("cannot go through " + kind(value) + " with range");
         }
         return entries;
     }
 
-    /** The member of an object; nothing if it has none. */
-    static @Nullable Object member(@Nullable Object of, String name, WorkBudget budget) throws TemplateFault {
+    /** The field of an object; nothing if it has none. */
+    static @Nullable Object field(@Nullable Object of, String name, WorkBudget budget) throws TemplateFault {
         if (of instanceof Items items) {
             return items.field(name, budget);
         } else if (of instanceof Map<?, ?> map) {
@@ -103,12 +103,12 @@ final class Values {
 
     /** Compares numbers, or texts. */
     static int compare(@Nullable Object left, @Nullable Object right) throws TemplateFault {
-        if (left instanceof Long one && right instanceof Long other) {
-            return Long.compare(one, other);
-        } else if (left instanceof Number one && right instanceof Number other) {
-            return Double.compare(one.doubleValue(), other.doubleValue());
-        } else if (left instanceof String one && right instanceof String other) {
-            return one.compareTo(other);
+        if (left instanceof Long first && right instanceof Long second) {
+            return Long.compare(first, second);
+        } else if (left instanceof Number former && right instanceof Number latter) {
+            return Double.compare(former.doubleValue(), latter.doubleValue());
+        } else if (left instanceof String leftText && right instanceof String other) {
+            return leftText.compareTo(other);
         }
         throw new TemplateFault("compares " + kind(left) + " with " + kind(right)
                 + "; convert one of them, for instance with parseInt");

@@ -164,7 +164,7 @@ final class ArtifactDownloadTest {
     @Test
     void leavesAMissingFileToTheRestartPolicy() {
         assertFalse(assertThrows(ArtifactFault.class, () -> fetch("absent", "local/", "any", Map.of()))
-                .isLasting());
+                .isPermanent());
     }
 
     @Test

@@ -54,11 +54,11 @@ final class GitCloneTest {
         firstCommit = new String(setup.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         assertEquals(0, setup.waitFor());
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", GitCloneTest::answer);
+        server.createContext("/", GitCloneTest::respond);
         server.start();
     }
 
-    private static void answer(HttpExchange exchange) throws IOException {
+    private static void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             if (!AUTHORIZATION.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
                 exchange.sendResponseHeaders(403, -1);

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The answers of an engine, cut at every byte. */
+/** The responses of an engine, cut at every byte. */
 final class ContainerOutputTest {
     @TempDir
     private Path directory;
@@ -85,8 +85,8 @@ final class ContainerOutputTest {
             Files.writeString(own.resolve("out"), whole.substring(0, Math.min(whole.length(), copiedCount + 6)));
             ContainerOutput later = resumed(own);
             byte[] rest = frames(later.since());
-            for (byte one : rest) {
-                later.accept(ByteBuffer.wrap(new byte[] {one}));
+            for (byte b : rest) {
+                later.accept(ByteBuffer.wrap(new byte[] {b}));
             }
             assertEquals(whole, Files.readString(own.resolve("out")), "cut at " + cut);
             assertEquals("bad\nlate\n", Files.readString(own.resolve("err")), "cut at " + cut);
@@ -98,13 +98,13 @@ final class ContainerOutputTest {
         String chunked =
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nWiki\r\n5;x=y\r\npedia\r\n0\r\n\r\n";
         String counted = "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nWikipedia";
-        for (String answer : List.of(chunked, counted)) {
+        for (String response : List.of(chunked, counted)) {
             StringBuilder body = new StringBuilder();
             ResponseDecoder decoder = new ResponseDecoder(bytes -> body.append(StandardCharsets.UTF_8.decode(bytes)));
             List<Boolean> complete = new ArrayList<>();
-            for (byte one : answer.getBytes(StandardCharsets.UTF_8)) {
+            for (byte b : response.getBytes(StandardCharsets.UTF_8)) {
                 complete.add(decoder.isComplete());
-                decoder.accept(ByteBuffer.wrap(new byte[] {one}));
+                decoder.accept(ByteBuffer.wrap(new byte[] {b}));
             }
             assertEquals("Wikipedia", body.toString());
             assertEquals(-1, complete.indexOf(true), "complete before its end");

@@ -46,9 +46,9 @@ final class ContainerSpecTest {
         return spec.body();
     }
 
-    private static void assertRefused(String sentence, Map<String, Object> config) {
+    private static void assertRefused(String message, Map<String, Object> config) {
         String refusal = assertThrows(DriverFault.class, () -> host(config)).getMessage();
-        assertTrue(refusal.contains(sentence), refusal);
+        assertTrue(refusal.contains(message), refusal);
     }
 
     @Test

@@ -43,7 +43,7 @@ final class DockerDriverTest {
 
     private void assertKeepsTheContract(Supplier<TaskDriver> drivers) throws Exception {
         Files.setAttribute(scratch, "unix:mode", 0711); // For an engine that is rootless.
-        List<String> breaches = new TaskDriverContract(scratch) {
+        List<String> violations = new TaskDriverContract(scratch) {
             @Override
             protected TaskDriver driver() {
                 return drivers.get();
@@ -68,6 +68,6 @@ final class DockerDriverTest {
                 return List.of("/bin/busybox", "sh", "-c");
             }
         }.breaches();
-        assertEquals(List.of(), breaches);
+        assertEquals(List.of(), violations);
     }
 }

@@ -20,7 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An engine that keeps images and starts no container. Its fields say how it behaves, and what it was asked for. */
+/**
+ * An engine that keeps images and starts no container. Its fields say how it behaves, and which requests it received.
+ */
 public final class FakeEngine implements AutoCloseable {
     /** Method and decoded path of each request. */
     public final List<String> requests = new CopyOnWriteArrayList<>();

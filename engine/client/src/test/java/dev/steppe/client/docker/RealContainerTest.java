@@ -131,7 +131,7 @@ final class RealContainerTest {
                 assertEquals(Map.of(), driver.handles());
                 assertTrue(driver.attach(task.handle()).isEmpty());
             } finally {
-                RealEngine.client().ask(Request.delete("/containers/" + task.handle() + "?force=true"), TIMEOUT_MS);
+                RealEngine.client().call(Request.delete("/containers/" + task.handle() + "?force=true"), TIMEOUT_MS);
             }
         }
     }

@@ -43,7 +43,7 @@ final class ProcessDriverTest {
     @TempDir
     private Path scratch;
 
-    private List<String> breaches(Supplier<TaskDriver> driver) throws IOException, InterruptedException {
+    private List<String> violations(Supplier<TaskDriver> driver) throws IOException, InterruptedException {
         return new TaskDriverContract(scratch) {
             @Override
             protected TaskDriver driver() {
@@ -121,13 +121,13 @@ final class ProcessDriverTest {
 
     @Test
     void rawExecKeepsTheContract() throws Exception {
-        assertEquals(List.of(), breaches(RawExecDriver::new));
+        assertEquals(List.of(), violations(RawExecDriver::new));
     }
 
     @Test
     @Tag("campaign")
     void execKeepsTheContract() throws Exception {
-        assertEquals(List.of(), breaches(ExecDriver::new));
+        assertEquals(List.of(), violations(ExecDriver::new));
     }
 
     @Test

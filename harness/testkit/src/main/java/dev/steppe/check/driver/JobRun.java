@@ -96,9 +96,9 @@ public final class JobRun implements AutoCloseable {
         return placements.running();
     }
 
-    private static void requireAccepted(EngineAnswer answer) {
-        if (!(answer instanceof EngineAnswer.Accepted)) {
-            throw new IllegalArgumentException("the engine responds " + answer);
+    private static void requireAccepted(EngineAnswer response) {
+        if (!(response instanceof EngineAnswer.Accepted)) {
+            throw new IllegalArgumentException("the engine responds " + response);
         }
     }
 

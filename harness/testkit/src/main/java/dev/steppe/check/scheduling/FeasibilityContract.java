@@ -17,18 +17,18 @@ public final class FeasibilityContract {
     private FeasibilityContract() {}
 
     /**
-     * The breaches of the contract that {@code check} shows on a fleet generated from {@code seed}, each once: a reason
-     * that is empty or too long to be counted; an answer that changes between calls; different answers for nodes that
-     * differ only in unique properties, although the check is not unique; more than {@link Breaches#BYTES_MAX}
+     * The violations of the contract that {@code check} shows on a fleet generated from {@code seed}, each once: a
+     * reason that is empty or too long to be counted; an answer that changes between calls; different answers for nodes
+     * that differ only in unique properties, although the check is not unique; more than {@link Violations#BYTES_MAX}
      * allocated per answer; or an exception. Takes some milliseconds.
      */
     public static List<String> breaches(FeasibilityCheck check, long seed) {
-        Breaches breaches = new Breaches();
-        breaches.unlessThrown(() -> ask(check, new SampleFleet(seed), breaches));
-        return breaches.found();
+        Violations violations = new Violations();
+        violations.unlessThrown(() -> exercise(check, new SampleFleet(seed), violations));
+        return violations.found();
     }
 
-    private static void ask(FeasibilityCheck check, SampleFleet fleet, Breaches breaches) {
+    private static void exercise(FeasibilityCheck check, SampleFleet fleet, Violations violations) {
         boolean isUnique = check.isUnique();
         List<Node> nodes = fleet.nodes();
         for (JobVersion version : fleet.jobs()) {
@@ -38,22 +38,23 @@ public final class FeasibilityContract {
             for (Node node : nodes) {
                 String reason = check.refusal(node, job, group);
                 reasons.add(reason);
-                breaches.addIf(reason != null && reason.isBlank(), "a reason says nothing");
-                breaches.addIf(
+                violations.addIf(reason != null && reason.isBlank(), "a reason says nothing");
+                violations.addIf(
                         reason != null && reason.length() > REASON_MAX_CHARS,
                         "a reason has more than " + REASON_MAX_CHARS + " characters");
             }
             for (int i = nodes.size() - 1; i >= 0; i--) {
                 String again = check.refusal(nodes.get(i), job, group);
-                breaches.addIf(!Objects.equals(again, reasons.get(i)), "the same question gets another answer");
+                violations.addIf(!Objects.equals(again, reasons.get(i)), "the same question gets another answer");
                 boolean isLikeTwin = Objects.equals(reasons.get(i), reasons.get(i ^ 1));
-                breaches.addIf(
+                violations.addIf(
                         !isUnique && !isLikeTwin,
                         "machines of one class are answered differently, and isUnique() is false");
             }
         }
-        breaches.addIf(isUnique != check.isUnique(), "isUnique() changes");
+        violations.addIf(isUnique != check.isUnique(), "isUnique() changes");
         Job job = fleet.jobs().get(0).spec();
-        breaches.addIfCostly(() -> check.refusal(nodes.get(0), job, job.groups().get(0)));
+        violations.addIfCostly(
+                () -> check.refusal(nodes.get(0), job, job.groups().get(0)));
     }
 }

@@ -17,7 +17,7 @@ public final class ScorerContract {
 
     private final Scorer scorer;
     private final SampleFleet fleet;
-    private final Breaches breaches = new Breaches();
+    private final Violations breaches = new Violations();
 
     private ScorerContract(Scorer scorer, long seed) {
         this.scorer = scorer;
@@ -25,18 +25,18 @@ public final class ScorerContract {
     }
 
     /**
-     * The breaches of the contract that {@code scorer} shows on a fleet generated from {@code seed}, each once: an
+     * The violations of the contract that {@code scorer} shows on a fleet generated from {@code seed}, each once: an
      * invalid name; a score out of range; an answer that changes between calls or depends on the insertion order of
-     * nodes and allocations; a modified proposal; more than {@link Breaches#BYTES_MAX} allocated per answer; or an
+     * nodes and allocations; a modified proposal; more than {@link Violations#BYTES_MAX} allocated per answer; or an
      * exception. Takes some milliseconds.
      */
     public static List<String> breaches(Scorer scorer, long seed) {
         ScorerContract contract = new ScorerContract(scorer, seed);
-        contract.breaches.unlessThrown(contract::ask);
+        contract.breaches.unlessThrown(contract::exercise);
         return contract.breaches.found();
     }
 
-    private void ask() {
+    private void exercise() {
         String name = scorer.name();
         breaches.addIf(name.isBlank() || !name.equals(name.toLowerCase(Locale.ROOT)), "its name is not in lower case");
         breaches.addIf(!name.equals(scorer.name()), "its name changes");

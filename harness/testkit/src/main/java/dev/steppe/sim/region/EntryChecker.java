@@ -178,8 +178,8 @@ final class EntryChecker {
             return rollout.over.contains(region.name());
         }
         boolean hasServed = before.allocationsOfJob(SimJobs.APP).stream()
-                .anyMatch(one -> one.origin().jobVersion() == rollout.version
-                        && !one.origin().canary());
+                .anyMatch(allocation -> allocation.origin().jobVersion() == rollout.version
+                        && !allocation.origin().canary());
         boolean isLeftBehind = rollouts.rollouts().stream()
                 .anyMatch(newer -> newer.version > rollout.version
                         && newer.started.contains(region.name())
@@ -268,9 +268,10 @@ final class EntryChecker {
 
     private static @Nullable Deployment partOf(Command.MoveRollout move, StateView view) {
         Deployment part = null;
-        for (Deployment one : view.deploymentsOfJob(move.job())) {
-            if (one.membership() != null && one.membership().rolloutId().equals(move.rolloutId())) {
-                part = one;
+        for (Deployment deployment : view.deploymentsOfJob(move.job())) {
+            if (deployment.membership() != null
+                    && deployment.membership().rolloutId().equals(move.rolloutId())) {
+                part = deployment;
             }
         }
         return part;

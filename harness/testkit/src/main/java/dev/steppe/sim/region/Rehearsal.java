@@ -136,14 +136,14 @@ public final class Rehearsal {
         return longestMs + MARGIN_MS;
     }
 
-    /** Rolls out version 0, then version 1 with the faults; a fault says in a sentence why that was not possible. */
+    /** Rolls out version 0, then version 1 with the faults; a fault states why that was not possible. */
     public Result run() throws OperatingFault {
         QuietLog quiet = new QuietLog();
         try {
             world.regions().forEach(SimRegion::start);
             world.run(SETTLE_MS, () -> false);
             rollOut(SimJobs.rehearsed(job, OLD).withMultiregion(atOnce(multiregion)));
-            if (!seen.values().stream().allMatch(one -> one.status() == DeploymentStatus.SUCCESSFUL)) {
+            if (!seen.values().stream().allMatch(deployment -> deployment.status() == DeploymentStatus.SUCCESSFUL)) {
                 throw new OperatingFault("version 0 does not become healthy everywhere, it ends "
                         + seen.values().iterator().next().status().text()
                         + ": give the regions more --nodes, or the job less to ask for");
@@ -173,13 +173,17 @@ public final class Rehearsal {
         version = -1;
         startMs = world.nowMs();
         changedMs = startMs;
-        world.regions().get(0).ask(new GatewayMessage.Submit(0, submission, Command.ANY_INDEX, 0), true, answer -> {
-            if (answer instanceof GatewayMessage.Accepted accepted) {
-                version = accepted.version();
-            } else {
-                refusal = answer instanceof GatewayMessage.Refused refused ? refused.sentence() : answer.toString();
-            }
-        });
+        world.regions()
+                .get(0)
+                .request(new GatewayMessage.Submit(0, submission, Command.ANY_INDEX, 0), true, response -> {
+                    if (response instanceof GatewayMessage.Accepted accepted) {
+                        version = accepted.version();
+                    } else {
+                        refusal = response instanceof GatewayMessage.Refused refused
+                                ? refused.sentence()
+                                : response.toString();
+                    }
+                });
         boolean hasEnded = world.run(DAY_MS, this::hasEnded);
         if (!refusal.isEmpty()) {
             throw new OperatingFault("the job was not accepted: " + refusal);
@@ -203,7 +207,7 @@ public final class Rehearsal {
                 changed(region, before, now);
             }
             boolean[] isMoving = new boolean[1];
-            region.view().forEachOpenDeployment(one -> isMoving[0] = true);
+            region.view().forEachOpenDeployment(deployment -> isMoving[0] = true);
             isOpen |= isMoving[0];
         }
         return world.nowMs() - changedMs > (isOpen ? restMs : SETTLE_MS);
@@ -212,10 +216,10 @@ public final class Rehearsal {
     /** The region's part in the rollout under way; its first one begins the rollout. */
     private @Nullable Deployment part(SimRegion region) {
         Deployment newest = null;
-        for (Deployment one : region.view().deploymentsOfJob(SimJobs.APP)) {
-            boolean isOfRelease =
-                    one.membership() != null && isRehearsed == one.version().jobVersion() > 0;
-            newest = isOfRelease ? one : newest;
+        for (Deployment deployment : region.view().deploymentsOfJob(SimJobs.APP)) {
+            boolean isOfRelease = deployment.membership() != null
+                    && isRehearsed == deployment.version().jobVersion() > 0;
+            newest = isOfRelease ? deployment : newest;
         }
         return newest;
     }
@@ -282,9 +286,9 @@ public final class Rehearsal {
                 throw new IllegalStateException("region " + region.name() + " has lost the job");
             }
             Deployment revert = null;
-            for (Deployment one : region.view().deploymentsOfJob(SimJobs.APP)) {
-                boolean isLater = one.version().jobVersion() > version && one.membership() == null;
-                revert = isLater ? one : revert;
+            for (Deployment candidate : region.view().deploymentsOfJob(SimJobs.APP)) {
+                boolean isLater = candidate.version().jobVersion() > version && candidate.membership() == null;
+                revert = isLater ? candidate : revert;
             }
             parts.add(new Part(
                     region.name(),

@@ -107,7 +107,8 @@ final class RestPhase {
                 || deployment.status().isAwaitingOthers();
         boolean cannotSucceed = world.setting().isOneLostForGood()
                 || world.checker().rollouts().stream()
-                        .anyMatch(one -> one.first.rolloutId().equals(membership.rolloutId()) && !one.over.isEmpty());
+                        .anyMatch(history ->
+                                history.first.rolloutId().equals(membership.rolloutId()) && !history.over.isEmpty());
         return isWaiting && cannotSucceed && !hasToFail(membership);
     }
 
@@ -116,8 +117,8 @@ final class RestPhase {
         return world.plugin().isOwn()
                 && !world.setting().isOneLostForGood()
                 && world.checker().rollouts().stream()
-                        .anyMatch(one -> one.first.rolloutId().equals(membership.rolloutId())
-                                && one.isReachedByFailure(membership.region()));
+                        .anyMatch(history -> history.first.rolloutId().equals(membership.rolloutId())
+                                && history.isReachedByFailure(membership.region()));
     }
 
     private static boolean hasEnded(SimRegion region) {

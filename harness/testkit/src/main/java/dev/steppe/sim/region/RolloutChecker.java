@@ -68,7 +68,7 @@ final class RolloutChecker {
     @Nullable
     RolloutHistory newest() {
         return rollouts.values().stream()
-                .max(Comparator.comparingLong(one -> one.version))
+                .max(Comparator.comparingLong(history -> history.version))
                 .orElse(null);
     }
 

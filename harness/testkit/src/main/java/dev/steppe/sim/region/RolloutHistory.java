@@ -55,9 +55,9 @@ final class RolloutHistory {
             return true; // All regions give up together.
         }
         List<String> list = first.regions();
-        return failed.stream().anyMatch(one -> switch (first.onFailure()) {
-            case FAIL_ALL -> !one.equals(region);
-            case DEFAULT -> list.indexOf(one) < list.indexOf(region);
+        return failed.stream().anyMatch(name -> switch (first.onFailure()) {
+            case FAIL_ALL -> !name.equals(region);
+            case DEFAULT -> list.indexOf(name) < list.indexOf(region);
             case FAIL_LOCAL -> false;
         });
     }

@@ -18,8 +18,8 @@ public final class RolloutWatcherContract {
     private RolloutWatcherContract() {}
 
     /**
-     * The breaches that the watcher shows in the runs of {@code seedCount} seeds, each with the steps that lead to it.
-     * A run takes some tenths of a second. Broken are:
+     * The violations that the watcher shows in the runs of {@code seedCount} seeds, each with the steps that lead to
+     * it. A run takes some tenths of a second. Broken are:
      *
      * <ul>
      *   <li>the rules of {@code RolloutChecker} that do not depend on the order of regions: S4 to S6, S8 to S10, S12
@@ -34,22 +34,22 @@ public final class RolloutWatcherContract {
     public static List<String> breaches(
             RolloutWatcherProvider provider, SortedMap<String, String> settings, long firstSeed, int seedCount) {
         SimPlugin plugin = new SimPlugin(provider, settings);
-        List<String> breaches = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         for (long seed = firstSeed; seed < firstSeed + seedCount; seed++) {
             RegionRun run = run(plugin, seed);
             Failure failure = run.play();
             if (failure != null) {
-                breaches.add("seed " + seed + ": " + failure.invariant() + ", " + failure.detail() + "\n"
+                violations.add("seed " + seed + ": " + failure.invariant() + ", " + failure.detail() + "\n"
                         + String.join("\n", run.world().steps()));
                 continue;
             }
             RegionRun again = run(plugin, seed);
             again.play();
             if (run.trace().hash() != again.trace().hash()) {
-                breaches.add("seed " + seed + ": the same run went another way");
+                violations.add("seed " + seed + ": the same run went another way");
             }
         }
-        return breaches;
+        return violations;
     }
 
     private static RegionRun run(SimPlugin plugin, long seed) {

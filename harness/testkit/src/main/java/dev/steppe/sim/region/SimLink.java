@@ -29,15 +29,15 @@ final class SimLink implements ServerRequests {
     private long heartbeatMs;
 
     private static final class Request {
-        private final Ask ask;
-        private final Consumer<Answer> answered;
+        private final Ask message;
+        private final Consumer<Answer> onResponse;
         private long deadlineMs;
         private boolean isSent;
         private boolean isCut;
 
-        private Request(Ask ask, Consumer<Answer> answered, long deadlineMs) {
-            this.ask = ask;
-            this.answered = answered;
+        private Request(Ask request, Consumer<Answer> onResponse, long deadlineMs) {
+            this.message = request;
+            this.onResponse = onResponse;
             this.deadlineMs = deadlineMs;
         }
     }
@@ -66,8 +66,8 @@ final class SimLink implements ServerRequests {
     }
 
     @Override
-    public void ask(LongFunction<Ask> ask, Consumer<Answer> answered) {
-        Request request = new Request(ask.apply(++requestCount), answered, world.nowMs() + TIMEOUT_MS);
+    public void request(LongFunction<Ask> newRequest, Consumer<Answer> onResponse) {
+        Request request = new Request(newRequest.apply(++requestCount), onResponse, world.nowMs() + TIMEOUT_MS);
         open.put(requestCount, request);
         send(request);
     }
@@ -75,29 +75,30 @@ final class SimLink implements ServerRequests {
     private void send(Request request) {
         request.isSent = !node.isCut() && node.region().hasLeader();
         if (request.isSent) {
-            node.region().ask(request.ask, true, answer -> agent.after(HOP_MS, () -> receive(request, answer)));
+            node.region()
+                    .request(request.message, true, response -> agent.after(HOP_MS, () -> receive(request, response)));
         }
     }
 
-    private void receive(Request request, Answer answer) {
-        if (request.isCut || !open.containsKey(request.ask.requestId())) {
+    private void receive(Request request, Answer response) {
+        if (request.isCut || !open.containsKey(request.message.requestId())) {
             return;
         }
-        if (answer instanceof GatewayMessage.NotLeader || answer instanceof GatewayMessage.Busy) {
+        if (response instanceof GatewayMessage.NotLeader || response instanceof GatewayMessage.Busy) {
             request.isSent = false;
             return;
         }
         node.contacted();
-        if (answer instanceof GatewayMessage.Renewed) {
+        if (response instanceof GatewayMessage.Renewed) {
             heartbeatMs = world.nowMs();
         }
-        respond(request, answer);
+        respond(request, response);
     }
 
-    private void respond(Request request, Answer answer) {
-        open.remove(request.ask.requestId());
+    private void respond(Request request, Answer response) {
+        open.remove(request.message.requestId());
         if (agent.isAlive()) {
-            request.answered.accept(answer);
+            request.onResponse.accept(response);
         }
     }
 
@@ -115,7 +116,7 @@ final class SimLink implements ServerRequests {
     void doWork() {
         for (Request request : List.copyOf(open.values())) {
             if (world.nowMs() >= request.deadlineMs) {
-                respond(request, new GatewayMessage.Unknown(request.ask.requestId(), "no server has responded"));
+                respond(request, new GatewayMessage.Unknown(request.message.requestId(), "no server has responded"));
             } else if (!request.isSent) {
                 send(request);
             }

@@ -37,10 +37,10 @@ final class SimOperator {
     void submit(SimRegion region, String release, List<String> regions) {
         Job job = SimJobs.app(release, world.setting(), regions);
         world.tell(region.name(), "is given release " + release + " for " + String.join(", ", regions));
-        region.ask(new GatewayMessage.Submit(0, job, Command.ANY_INDEX, 0), true, answer -> {
-            boolean isAccepted = answer instanceof Accepted;
+        region.request(new GatewayMessage.Submit(0, job, Command.ANY_INDEX, 0), true, response -> {
+            boolean isAccepted = response instanceof Accepted;
             world.met(isAccepted ? RegionMark.SUBMISSION_ACCEPTED : RegionMark.SUBMISSION_REFUSED);
-            world.tell(region.name(), "release " + release + ": " + answer);
+            world.tell(region.name(), "release " + release + ": " + response);
         });
     }
 
@@ -62,12 +62,13 @@ final class SimOperator {
             case RESUME_ROLLOUT -> command(region, "resume");
             case RELEASE_ROLLOUT -> command(region, "release");
             case ABORT_ROLLOUT -> command(region, "abort");
-            case UNBLOCK -> ask(region, new GatewayMessage.Steer(0, SimJobs.APP, RolloutVerb.UNBLOCK));
-            case FAIL -> ask(region, new GatewayMessage.Steer(0, SimJobs.APP, RolloutVerb.FAIL));
+            case UNBLOCK -> request(region, new GatewayMessage.Steer(0, SimJobs.APP, RolloutVerb.UNBLOCK));
+            case FAIL -> request(region, new GatewayMessage.Steer(0, SimJobs.APP, RolloutVerb.FAIL));
             case PAUSE -> pause(region, true);
             case RESUME -> pause(region, false);
             case STOP -> propose(region, new Command.StopJob(SimJobs.APP));
-            case STOP_EVERYWHERE -> world.regions().forEach(one -> propose(one, new Command.StopJob(SimJobs.APP)));
+            case STOP_EVERYWHERE ->
+                world.regions().forEach(simRegion -> propose(simRegion, new Command.StopJob(SimJobs.APP)));
             case EVALUATE -> propose(region, new Command.EvaluateJob(SimJobs.APP, true));
             case DRAIN_NODE ->
                 propose(region, new Command.DrainNodes(List.of(region.nodeIds().get(0)), DrainSpec.withoutDeadline()));
@@ -89,7 +90,7 @@ final class SimOperator {
     void submitLocal(SimRegion region, int index) {
         Job job = LocalJobs.job(index, ++localVersionCount);
         world.tell(region.name(), "is given a new version of " + job.key().id());
-        ask(region, new GatewayMessage.Submit(0, job, Command.ANY_INDEX, 0));
+        request(region, new GatewayMessage.Submit(0, job, Command.ANY_INDEX, 0));
     }
 
     void happen(NodeEvent event, SimNode node) {
@@ -175,14 +176,14 @@ final class SimOperator {
     }
 
     private static void command(SimRegion region, String verb) {
-        ask(region, new GatewayMessage.CommandRollout(0, SimJobs.APP, verb, new TreeMap<>()));
+        request(region, new GatewayMessage.CommandRollout(0, SimJobs.APP, verb, new TreeMap<>()));
     }
 
     private static void propose(SimRegion region, Command command) {
-        ask(region, new Propose(0, command));
+        request(region, new Propose(0, command));
     }
 
-    private static void ask(SimRegion region, GatewayMessage.Ask ask) {
-        region.ask(ask, false, answer -> {});
+    private static void request(SimRegion region, GatewayMessage.Ask request) {
+        region.request(request, false, response -> {});
     }
 }

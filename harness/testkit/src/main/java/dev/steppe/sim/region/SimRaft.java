@@ -58,7 +58,7 @@ final class SimRaft implements RaftServer<CommandOutcome> {
         isLeading = false;
         leaderId = newLeaderId;
         term = newTerm;
-        orphans.forEach(one -> one.onLost(LOST));
+        orphans.forEach(listener -> listener.onLost(LOST));
         orphans.clear();
     }
 

@@ -248,10 +248,10 @@ final class SimRegion {
     }
 
     /** Sends a request to the leader, as a client or an operator does; without a leader it is lost. */
-    void ask(Ask request, boolean isRemote, Consumer<Answer> answered) {
+    void request(Ask request, boolean isRemote, Consumer<Answer> onResponse) {
         SimServer receiver = leader;
         if (receiver != null) {
-            receiver.post(new LeaderMessage.Request(request, isRemote, answered));
+            receiver.post(new LeaderMessage.Request(request, isRemote, onResponse));
         }
     }
 }

@@ -57,9 +57,9 @@ final class SimServer {
     /** Writes into the trace why plans are refused. */
     private final class PlanWatch implements ServerWatch {
         @Override
-        public void answered(JobKey job, PlanAnswer answer) {
-            if (!(answer instanceof PlanAnswer.Committed)) {
-                region.world().write(region.name(), "plan: " + answer);
+        public void answered(JobKey job, PlanAnswer response) {
+            if (!(response instanceof PlanAnswer.Committed)) {
+                region.world().write(region.name(), "plan: " + response);
             }
         }
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The built-in policies keep the contracts, and each kind of breach is detected. */
+/** The built-in policies keep the contracts, and each kind of violation is detected. */
 final class ContractsTest {
     private static final long SEED = 7;
 
@@ -44,13 +44,13 @@ final class ContractsTest {
     }
 
     static Stream<Arguments> brokenScorers() {
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger requested = new AtomicInteger();
         return Stream.of(
                 Arguments.of("its name is not in lower case", new Named("Rack", (request, node, proposal) -> 0)),
                 Arguments.of("a score is out of range", new Named("rack", (wanted, node, proposal) -> 1_000_001)),
                 Arguments.of(
                         "the same question gets another answer",
-                        new Named("rack", (request, node, proposal) -> asked.getAndIncrement() / 50 % 1_000)),
+                        new Named("rack", (request, node, proposal) -> requested.getAndIncrement() / 50 % 1_000)),
                 Arguments.of(
                         "the answer hangs on the order of machines or allocations",
                         new Named("rack", (request, node, proposal) -> node.ordinal())),
@@ -65,15 +65,15 @@ final class ContractsTest {
                             throw new IllegalStateException("no");
                         })),
                 Arguments.of("it changes the proposal", new Named("rack", (request, node, proposal) -> {
-                    proposal.liveOn(node.ordinal()).forEach(one -> proposal.stop(one.id()));
+                    proposal.liveOn(node.ordinal()).forEach(allocation -> proposal.stop(allocation.id()));
                     return 0;
                 })));
     }
 
     @ParameterizedTest
     @MethodSource("brokenScorers")
-    void detectsBreachesOfScorerContract(String sentence, Scorer broken) {
-        assertEquals(sentence, ScorerContract.breaches(broken, SEED).get(0));
+    void detectsViolationsOfScorerContract(String message, Scorer broken) {
+        assertEquals(message, ScorerContract.breaches(broken, SEED).get(0));
     }
 
     @Test
@@ -92,7 +92,7 @@ final class ContractsTest {
     }
 
     static Stream<Arguments> brokenChecks() {
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger requested = new AtomicInteger();
         return Stream.of(
                 Arguments.of(
                         "machines of one class are answered differently, and isUnique() is false", new OwnName(false)),
@@ -100,7 +100,7 @@ final class ContractsTest {
                 Arguments.of("a reason has more than 128 characters", (FeasibilityCheck)
                         (node, job, group) -> "x".repeat(129)),
                 Arguments.of("the same question gets another answer", (FeasibilityCheck)
-                        (node, job, group) -> asked.getAndIncrement() / 30 % 2 == 0 ? "busy" : null),
+                        (node, job, group) -> requested.getAndIncrement() / 30 % 2 == 0 ? "busy" : null),
                 Arguments.of("it throws java.lang.IllegalStateException: no", (FeasibilityCheck) (node, job, group) -> {
                     throw new IllegalStateException("no");
                 }));
@@ -108,7 +108,7 @@ final class ContractsTest {
 
     @ParameterizedTest
     @MethodSource("brokenChecks")
-    void detectsBreachesOfFeasibilityContract(String sentence, FeasibilityCheck broken) {
-        assertEquals(sentence, FeasibilityContract.breaches(broken, SEED).get(0));
+    void detectsViolationsOfFeasibilityContract(String message, FeasibilityCheck broken) {
+        assertEquals(message, FeasibilityContract.breaches(broken, SEED).get(0));
     }
 }

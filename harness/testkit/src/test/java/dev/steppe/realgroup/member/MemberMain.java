@@ -150,7 +150,7 @@ public final class MemberMain {
         };
     }
 
-    /** Writes the answers of the agents, which must not block on a pipe. */
+    /** Writes the responses of the agents, which must not block on a pipe. */
     private static void speak(BlockingQueue<String> said) {
         try (OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16)) {
             while (true) {

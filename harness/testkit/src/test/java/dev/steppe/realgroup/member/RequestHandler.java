@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Handles the requests to a member process. A request and its answer start with the same number. Requests:
+ * Handles the requests to a member process. A request and its response start with the same number. Requests:
  * {@code append KEY ID} and {@code write KEY VALUE}, optionally followed by {@code SESSION SEQUENCE}; {@code list KEY},
  * {@code read KEY}, {@code open}, {@code transfer ID}, {@code learner ID}, {@code promote ID}, {@code demote ID},
  * {@code remove ID}, {@code status}, {@code ids}. Owned by the thread that reads requests; answers come from the
@@ -112,7 +112,7 @@ final class RequestHandler {
                         .collect(Collectors.joining(","));
     }
 
-    /** Writes the answer to a request. */
+    /** Writes the response to a request. */
     private final class Reply implements SessionListener<Prefix>, SessionOpening, ChangeListener, ReadListener {
         private final String request;
         private final String word;
@@ -128,8 +128,8 @@ final class RequestHandler {
             return word.equals("write") || word.equals("read");
         }
 
-        void say(String answer) {
-            said.accept(request + " " + answer);
+        void say(String response) {
+            said.accept(request + " " + response);
         }
 
         void taken(ProposeVerdict verdict) {

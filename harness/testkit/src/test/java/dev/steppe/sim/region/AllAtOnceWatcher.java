@@ -98,17 +98,17 @@ final class AllAtOnceWatcher implements RolloutWatcher {
     @Override
     public void onEvent(RolloutEvent event, long nowMs, IntentSink intents) {
         if (event instanceof Submitted submitted) {
-            Registration one = new Registration(submitted, region + "-" + term + "-" + submitted.ticket());
-            ask(
-                    one,
+            Registration registration = new Registration(submitted, region + "-" + term + "-" + submitted.ticket());
+            request(
+                    registration,
                     id -> new RolloutIntent.Look(
                             id, submitted.job().key(), "", regions(submitted).regionNames()));
         } else if (event instanceof RolloutEvent.Changed changed) {
             changed(changed.view());
         } else if (event instanceof Looked looked) {
             looked(looked);
-        } else if (event instanceof Answered answered) {
-            answered(answered);
+        } else if (event instanceof Answered response) {
+            answered(response);
         } else if (event instanceof RolloutEvent.Commanded commanded) {
             waiting.add(new RolloutIntent.Report(commanded.ticket(), "this rollout takes no commands", null));
         }
@@ -123,8 +123,8 @@ final class AllAtOnceWatcher implements RolloutWatcher {
         return multiregion;
     }
 
-    private void ask(Registration one, java.util.function.LongFunction<RolloutIntent> intent) {
-        registrations.put(++lastId, one);
+    private void request(Registration registration, java.util.function.LongFunction<RolloutIntent> intent) {
+        registrations.put(++lastId, registration);
         waiting.add(intent.apply(lastId));
     }
 
@@ -134,30 +134,30 @@ final class AllAtOnceWatcher implements RolloutWatcher {
             follow(own.get(job), looked);
             return;
         }
-        Registration one = registrations.remove(looked.requestId());
-        if (one == null) {
+        Registration registration = registrations.remove(looked.requestId());
+        if (registration == null) {
             return;
         }
         long highest = -1;
         for (Looked.Seen seen : looked.seen()) {
             if (seen.view() == null) {
-                reply(one, "region " + seen.region() + " did not answer");
+                reply(registration, "region " + seen.region() + " did not answer");
                 return;
             }
             highest = Math.max(highest, seen.view().highestVersion());
         }
-        one.version = highest + 1;
-        looked.seen().forEach(seen -> stage(one, seen.region(), seen.view()));
+        registration.version = highest + 1;
+        looked.seen().forEach(seen -> stage(registration, seen.region(), seen.view()));
     }
 
-    private void stage(Registration one, String target, @Nullable RegionView view) {
-        Submitted submitted = one.submitted;
+    private void stage(Registration registration, String target, @Nullable RegionView view) {
+        Submitted submitted = registration.submitted;
         Multiregion multiregion = regions(submitted);
-        one.open.add(target);
+        registration.open.add(target);
         for (Multiregion.RegionSpec spec : multiregion.regions()) {
             if (spec.name().equals(target)) {
                 RolloutMembership membership = new RolloutMembership(
-                        one.rolloutId,
+                        registration.rolloutId,
                         target,
                         multiregion.regionNames(),
                         0,
@@ -165,13 +165,13 @@ final class AllAtOnceWatcher implements RolloutWatcher {
                         submitted.sourceHash(),
                         STALL_MS,
                         0);
-                ask(
-                        one,
+                request(
+                        registration,
                         id -> new RolloutIntent.Stage(
                                 id,
                                 target,
                                 Interpolation.copyFor(submitted.job(), spec),
-                                one.version,
+                                registration.version,
                                 view == null ? 0 : view.checkIndex(),
                                 membership,
                                 submitted.submitTimeMs()));
@@ -179,46 +179,49 @@ final class AllAtOnceWatcher implements RolloutWatcher {
         }
     }
 
-    private void answered(Answered answered) {
-        Registration one = registrations.remove(answered.requestId());
-        if (one == null) {
+    private void answered(Answered response) {
+        Registration registration = registrations.remove(response.requestId());
+        if (registration == null) {
             return;
         }
-        boolean isDone = answered.outcome() == VerbOutcome.APPLIED || answered.outcome() == VerbOutcome.ALREADY;
-        if (one.isTakenBack) {
-            if (answered.outcome() == VerbOutcome.UNKNOWN) {
-                move(one, answered.region(), RolloutVerb.UNSTAGE, StatusReason.ABORTED);
+        boolean isDone = response.outcome() == VerbOutcome.APPLIED || response.outcome() == VerbOutcome.ALREADY;
+        if (registration.isTakenBack) {
+            if (response.outcome() == VerbOutcome.UNKNOWN) {
+                move(registration, response.region(), RolloutVerb.UNSTAGE, StatusReason.ABORTED);
             }
             return;
         }
-        if (one.isStarted) {
+        if (registration.isStarted) {
             return; // Whoever did not hear it follows the others.
         }
-        one.open.remove(answered.region());
-        one.refusal = isDone || !one.refusal.isEmpty()
-                ? one.refusal
-                : "region " + answered.region() + " did not register the job: " + answered.detail();
-        if (one.open.isEmpty()) {
-            one.isTakenBack = !one.refusal.isEmpty();
-            one.isStarted = one.refusal.isEmpty();
-            RolloutVerb next = one.isTakenBack ? RolloutVerb.UNSTAGE : RolloutVerb.RUN;
-            StatusReason reason = one.isTakenBack ? StatusReason.ABORTED : StatusReason.NONE;
-            regions(one.submitted).regionNames().forEach(target -> move(one, target, next, reason));
-            reply(one, one.refusal);
+        registration.open.remove(response.region());
+        registration.refusal = isDone || !registration.refusal.isEmpty()
+                ? registration.refusal
+                : "region " + response.region() + " did not register the job: " + response.detail();
+        if (registration.open.isEmpty()) {
+            registration.isTakenBack = !registration.refusal.isEmpty();
+            registration.isStarted = registration.refusal.isEmpty();
+            RolloutVerb next = registration.isTakenBack ? RolloutVerb.UNSTAGE : RolloutVerb.RUN;
+            StatusReason reason = registration.isTakenBack ? StatusReason.ABORTED : StatusReason.NONE;
+            regions(registration.submitted).regionNames().forEach(target -> move(registration, target, next, reason));
+            reply(registration, registration.refusal);
         }
     }
 
-    private void move(Registration one, String target, RolloutVerb verb, StatusReason reason) {
-        JobKey job = one.submitted.job().key();
-        ask(one, id -> new RolloutIntent.Move(id, target, verb, one.rolloutId, job, one.version, reason));
+    private void move(Registration registration, String target, RolloutVerb verb, StatusReason reason) {
+        JobKey job = registration.submitted.job().key();
+        request(
+                registration,
+                id -> new RolloutIntent.Move(
+                        id, target, verb, registration.rolloutId, job, registration.version, reason));
     }
 
-    private void reply(Registration one, String refusal) {
+    private void reply(Registration registration, String refusal) {
         waiting.add(new RolloutIntent.Reply(
-                one.submitted.ticket(),
+                registration.submitted.ticket(),
                 refusal,
-                refusal.isEmpty() ? one.rolloutId : "",
-                refusal.isEmpty() ? one.version : -1));
+                refusal.isEmpty() ? registration.rolloutId : "",
+                refusal.isEmpty() ? registration.version : -1));
     }
 
     private void changed(RegionView view) {

@@ -1,6 +1,6 @@
 package dev.steppe.agent.state;
 
-import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.state.RegionState.Table;
 import java.util.Map;
 import java.util.Set;
@@ -10,11 +10,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest answers to the reads of one region, so that equal requests share one. An answer holds until one of the
+ * The newest responses to the reads of one region, so that equal requests share one. A response holds until one of the
  * tables that its route depends on changes. While the API has a backlog it is given for a moment longer; otherwise
- * never, since a client that has just seen a change in one answer expects it in the next. Any thread.
+ * never, since a client that has just seen a change in one response expects it in the next. Any thread.
  */
-public final class SharedAnswers {
+public final class ResponseCache {
     private static final int COUNT_MAX = 10_000;
     private static final long BYTES_MAX = 32 << 20;
     /** While jobs roll, the state changes hundreds of times a second. */
@@ -28,12 +28,12 @@ public final class SharedAnswers {
     private volatile @Nullable Long backlogNs;
 
     /**
-     * An answer.
+     * A response.
      *
      * @param index the last change of what was read
-     * @param tables what the answer depends on
+     * @param tables what the response depends on
      * @param tablesIndex the last change of these tables
-     * @param hasLeader what the answer says about the region
+     * @param hasLeader what the response says about the region
      * @param stateIndex the last entry of the state that was read
      * @param readNs when that was
      */
@@ -42,7 +42,7 @@ public final class SharedAnswers {
             Set<Table> tables,
             long tablesIndex,
             boolean hasLeader,
-            Answer answer,
+            Response response,
             long stateIndex,
             long readNs) {}
 
@@ -71,7 +71,7 @@ public final class SharedAnswers {
         return query.contains("index") || query.contains("wait") || query.contains("stale") || query.contains("region");
     }
 
-    /** The answer that still holds in {@code state}; null if there is none. */
+    /** The response that still holds in {@code state}; null if there is none. */
     public @Nullable Known find(String key, RegionState state, boolean hasLeader) {
         Known known = byRequest.get(key);
         return known != null
@@ -87,7 +87,7 @@ public final class SharedAnswers {
     }
 
     /**
-     * An answer that holds, or after a backlog one that held a moment ago and has everything up to
+     * A response that holds, or after a backlog one that held a moment ago and has everything up to
      * {@code writtenIndex}; null if there is none.
      */
     public @Nullable Known findRecent(String key, RegionState state, boolean hasLeader, long writtenIndex, long nowNs) {
@@ -102,9 +102,9 @@ public final class SharedAnswers {
         return isRecent ? known : find(key, state, hasLeader);
     }
 
-    /** Keeps an answer in place of an earlier one. */
+    /** Keeps a response in place of an earlier one. */
     public void keep(String key, Known known) {
-        long bytes = known.answer().body().bytes().length;
+        long bytes = known.response().body().bytes().length;
         if (bytes > BYTES_MAX) {
             return;
         }
@@ -113,6 +113,7 @@ public final class SharedAnswers {
             byteCount.set(0);
         }
         Known before = byRequest.put(key, known);
-        byteCount.addAndGet(bytes - (before == null ? 0 : before.answer().body().bytes().length));
+        byteCount.addAndGet(
+                bytes - (before == null ? 0 : before.response().body().bytes().length));
     }
 }

@@ -4,24 +4,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A part of a template. */
-sealed interface Node {
+sealed interface TemplateNode {
     /** What stands outside of actions. */
-    record Text(String text) implements Node {}
+    record Text(String text) implements TemplateNode {}
 
     /** Writes a value, unless it is given to a variable. */
-    record Output(Pipeline pipeline) implements Node {}
+    record Output(Pipeline pipeline) implements TemplateNode {}
 
     /** {@code if} and {@code with}; the latter changes the dot. */
-    record Choice(Pipeline condition, boolean isWith, List<Node> then, List<Node> otherwise) implements Node {}
+    record Choice(Pipeline condition, boolean isWith, List<TemplateNode> then, List<TemplateNode> otherwise)
+            implements TemplateNode {}
 
     /** {@code range}. */
-    record Loop(Pipeline elements, List<Node> body, List<Node> whenEmpty) implements Node {}
+    record Loop(Pipeline elements, List<TemplateNode> body, List<TemplateNode> whenEmpty) implements TemplateNode {}
 
     /** {@code template}: writes the definition {@code name}, with {@code dot} as its dot. */
-    record Inclusion(String name, Expression dot) implements Node {}
+    record Inclusion(String name, Expression dot) implements TemplateNode {}
 
     /** {@code break} or {@code continue}. */
-    record Jump(boolean isBreak) implements Node {}
+    record Jump(boolean isBreak) implements TemplateNode {}
 
     /**
      * A value, with the variables that receive it.
@@ -42,7 +43,7 @@ sealed interface Node {
         /** A variable with its dollar sign; a single one stands for the first dot. */
         record Variable(String name) implements Expression {}
 
-        /** A member of an object. */
+        /** A field of an object. */
         record Member(Expression of, String name) implements Expression {}
 
         /** A function with its arguments; the result of an earlier step of the pipeline is the last one. */

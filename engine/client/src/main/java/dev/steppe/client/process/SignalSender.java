@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Sends signals to processes that are no children of this one, by way of the shell's {@code kill}. */
-final class ProcessSignals {
+final class SignalSender {
     private static final int KILL_ROUNDS = 10;
 
-    private ProcessSignals() {}
+    private SignalSender() {}
 
     /**
      * Sends a signal to processes, or to whole groups whose numbers are negative. Those that are gone do not matter.

@@ -13,10 +13,10 @@ import java.util.SortedMap;
  * Reads a node in Nomad's JSON format; see {@code engine/docs/measure/world-file.md}, Nodes. By default a node is ready
  * and eligible, is in datacenter {@code dc1} and node pool {@code default}, and reserves nothing.
  */
-final class NodeReader {
+final class NodeDocumentReader {
     private static final String DATACENTER_DEFAULT = "dc1";
 
-    private NodeReader() {}
+    private NodeDocumentReader() {}
 
     static NodeReading read(ObjectReader node) {
         String id = node.text("ID", "");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The environment of a task, and the values of targets such as {@code ${attr.kernel.name}} in its texts. A target that
  * has no value stays as it is written, since shells use the same signs.
  */
-final class TaskVariables {
+final class TaskEnvironment {
     private static final int SHORT_ID = 8;
 
     private final Node node;
@@ -32,7 +32,7 @@ final class TaskVariables {
      * @param ports as the task sees them
      * @param isInside whether the task sees its directories under {@code /}
      */
-    TaskVariables(
+    TaskEnvironment(
             AssignedAllocation allocation,
             Task task,
             Node node,

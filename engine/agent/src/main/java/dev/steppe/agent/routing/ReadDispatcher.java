@@ -3,66 +3,68 @@ package dev.steppe.agent.routing;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.http.HttpForwarder;
-import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.state.BlockingQueries.BlockingQuery;
 import dev.steppe.agent.state.Found;
-import dev.steppe.agent.state.HeldReads.HeldRead;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
-import dev.steppe.agent.state.SharedAnswers;
-import dev.steppe.agent.state.SharedAnswers.Known;
+import dev.steppe.agent.state.ResponseCache;
+import dev.steppe.agent.state.ResponseCache.Known;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers requests that read the state of a region: at once or after a change, from an answer to an equal request if it
- * still holds. Any thread.
+ * Responses requests that read the state of a region: at once or after a change, from a response to an equal request if
+ * it still holds. Any thread.
  */
-public final class StateReads {
+public final class ReadDispatcher {
     private final HttpForwarder forwarder;
     private final BiConsumer<List<Exchange>, Runnable> workers;
 
     /** {@code workers} run what answers these exchanges, or refuse them if there is too much to do. */
-    public StateReads(HttpForwarder forwarder, BiConsumer<List<Exchange>, Runnable> workers) {
+    public ReadDispatcher(HttpForwarder forwarder, BiConsumer<List<Exchange>, Runnable> workers) {
         this.forwarder = forwarder;
         this.workers = workers;
     }
 
-    /** The answer to a request whose equal was answered in the same state of {@code own}; null if there is none. */
-    public static @Nullable Answer known(Region own, Request request) {
-        if (!request.method().equals("GET") || SharedAnswers.hasOwnTerms(request.query())) {
+    /** The response to a request whose equal was answered in the same state of {@code own}; null if there is none. */
+    public static @Nullable Response known(Region own, Request request) {
+        if (!request.method().equals("GET") || ResponseCache.hasOwnTerms(request.query())) {
             return null;
         }
-        String key = SharedAnswers.key(request.path(), request.query());
+        String key = ResponseCache.key(request.path(), request.query());
         Known known = recent(own, key, own.feed().state(), true);
-        return known == null || !own.barrier().isOpen() ? null : known.answer();
+        return known == null || !own.barrier().isOpen() ? null : known.response();
     }
 
     private static @Nullable Known recent(Region region, String key, RegionState state, boolean hasLeader) {
-        return region.answers().findRecent(key, state, hasLeader, region.feed().writtenIndex(), System.nanoTime());
+        return region.responseCache()
+                .findRecent(key, state, hasLeader, region.feed().writtenIndex(), System.nanoTime());
     }
 
     private static boolean hasLeader(Region region) {
         return region.access().status().leaderId() >= 0;
     }
 
-    /** Answers reads that were held; most of them are equal, so one worker computes them all. */
-    public void wake(List<HeldRead> reads) {
-        workers.accept(reads.stream().map(HeldRead::exchange).toList(), () -> reads.forEach(HeldRead::answer));
+    /** Responses reads that were held; most of them are equal, so one worker computes them all. */
+    public void wake(List<BlockingQuery> reads) {
+        workers.accept(
+                reads.stream().map(BlockingQuery::exchange).toList(), () -> reads.forEach(BlockingQuery::response));
     }
 
-    /** Answers {@code request}, or holds it until what it reads has changed. */
-    public void answer(Route.Read read, Call call, Request request, Exchange exchange) {
+    /** Responses {@code request}, or holds it until what it reads has changed. */
+    public void respond(Route.Read read, Call call, Request request, Exchange exchange) {
         Region region = call.region();
         boolean isStale = call.query().flag("stale");
         if (!isStale && !hasLeader(region)) {
             throw Region.noLeader();
         }
         if (isStale || call.query().index() > 0 || region.barrier().isOpen()) {
-            answerLocally(read, call, request, exchange);
+            respondLocally(read, call, request, exchange);
             return;
         }
         region.barrier()
@@ -72,39 +74,39 @@ public final class StateReads {
                         if (!isCurrent) {
                             throw Region.noLeader();
                         }
-                        answerLocally(read, call, request, exchange);
+                        respondLocally(read, call, request, exchange);
                     } catch (RuntimeException fault) {
-                        exchange.answer(Answers.refusal(fault));
+                        exchange.respond(Responses.refusal(fault));
                     }
                 }));
     }
 
-    private void answerLocally(Route.Read read, Call call, Request request, Exchange exchange) {
+    private void respondLocally(Route.Read read, Call call, Request request, Exchange exchange) {
         Region region = call.region();
         long after = call.query().index();
         long waitMs = call.query().waitMs();
-        String key = SharedAnswers.key(request.path(), request.query());
+        String key = ResponseCache.key(request.path(), request.query());
         RegionState state = region.feed().state();
         Known known = after == 0
                 ? recent(region, key, state, hasLeader(region))
-                : region.answers().find(key, state, hasLeader(region));
+                : region.responseCache().find(key, state, hasLeader(region));
         if (known != null && (after == 0 || known.index() > after)) {
-            exchange.answer(known.answer());
+            exchange.respond(known.response());
             return;
         }
         Found found = find(read, call, state);
         if (after == 0 || found.index() > after) {
-            answer(found, new Asked(read, call, key, exchange), state);
+            respond(found, new Query(read, call, key, exchange), state);
             return;
         }
-        HeldRead held = new HeldRead(
+        BlockingQuery query = new BlockingQuery(
                 key,
                 newer -> find(read, call, newer),
                 after,
                 found.interest(),
                 exchange,
-                () -> answerHeld(new Asked(read, call, key, exchange)));
-        Runnable giveUp = region.heldReads().hold(held, waitMs, region.feed()::state);
+                () -> respondToBlocked(new Query(read, call, key, exchange)));
+        Runnable giveUp = region.blockingQueries().hold(query, waitMs, region.feed()::state);
         if (giveUp == null) {
             throw new RequestRefused(
                     UNAVAILABLE, "too many reads are waiting for a change already: ask without an index");
@@ -112,53 +114,53 @@ public final class StateReads {
         exchange.onClosed(giveUp);
     }
 
-    private record Asked(Route.Read read, Call call, String key, Exchange exchange) {}
+    private record Query(Route.Read read, Call call, String key, Exchange exchange) {}
 
-    private void answerHeld(Asked asked) {
+    private void respondToBlocked(Query query) {
         try {
-            Region region = asked.call().region();
+            Region region = query.call().region();
             RegionState state = region.feed().state();
-            Known known = region.answers().find(asked.key(), state, hasLeader(region));
+            Known known = region.responseCache().find(query.key(), state, hasLeader(region));
             if (known == null) {
-                answer(find(asked.read(), asked.call(), state), asked, state);
+                respond(find(query.read(), query.call(), state), query, state);
             } else {
-                asked.exchange().answer(known.answer());
+                query.exchange().respond(known.response());
             }
         } catch (RuntimeException fault) {
-            asked.exchange().answer(Answers.refusal(fault));
+            query.exchange().respond(Responses.refusal(fault));
         }
     }
 
-    private void answer(Found found, Asked asked, RegionState state) {
-        Call call = asked.call();
-        Exchange exchange = asked.exchange();
+    private void respond(Found found, Query query, RegionState state) {
+        Call call = query.call();
+        Exchange exchange = query.exchange();
         boolean hasLeader = hasLeader(call.region());
         Found.Remote remote = found.remote();
         if (remote == null) {
-            Answer answer = Answers.found(found, call.query(), hasLeader);
-            if (!asked.read().tables().isEmpty()) {
-                long tablesIndex = state.changes().of(asked.read().tables());
+            Response response = Responses.found(found, call.query(), hasLeader);
+            if (!query.read().tables().isEmpty()) {
+                long tablesIndex = state.changes().of(query.read().tables());
                 call.region()
-                        .answers()
+                        .responseCache()
                         .keep(
-                                asked.key(),
+                                query.key(),
                                 new Known(
                                         found.index(),
-                                        asked.read().tables(),
+                                        query.read().tables(),
                                         tablesIndex,
                                         hasLeader,
-                                        answer,
+                                        response,
                                         state.view().index(),
                                         System.nanoTime()));
             }
-            exchange.answer(answer);
+            exchange.respond(response);
             return;
         }
         forwarder
                 .read(remote.address(), remote.path())
                 .thenAccept(value -> workers.accept(List.of(exchange), () -> {
                     Found whole = value == null ? found : found.with(remote.name(), value);
-                    exchange.answer(Answers.found(whole, call.query(), hasLeader));
+                    exchange.respond(Responses.found(whole, call.query(), hasLeader));
                 }));
     }
 

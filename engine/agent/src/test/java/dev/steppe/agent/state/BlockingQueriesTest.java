@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.fasterxml.jackson.databind.node.NullNode;
-import dev.steppe.agent.state.HeldReads.HeldRead;
+import dev.steppe.agent.state.BlockingQueries.BlockingQuery;
 import dev.steppe.agent.state.RegionState.Changes;
 import dev.steppe.model.job.JobKey;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-final class HeldReadsTest {
+final class BlockingQueriesTest {
     private static final JobKey JOB = new JobKey("default", "web");
     private static final JobKey OTHER = new JobKey("default", "other");
     private static final long WAIT_MS = 600_000;
@@ -25,7 +25,8 @@ final class HeldReadsTest {
     private final FeedExecutor feeds = new FeedExecutor();
     private final AtomicInteger freeCount = new AtomicInteger(5);
     private final List<String> woken = new ArrayList<>();
-    private final HeldReads held = new HeldReads(feeds, freeCount, reads -> reads.forEach(HeldRead::answer));
+    private final BlockingQueries held =
+            new BlockingQueries(feeds, freeCount, reads -> reads.forEach(BlockingQuery::response));
     private int readCount;
 
     @AfterEach
@@ -45,7 +46,7 @@ final class HeldReadsTest {
         };
         Found.Interest interest = new Found.OfJob(job);
         Runnable giveUp = held.hold(
-                new HeldRead(job.id(), read, after, interest, null, () -> woken.add(name)), WAIT_MS, () -> at(3));
+                new BlockingQuery(job.id(), read, after, interest, null, () -> woken.add(name)), WAIT_MS, () -> at(3));
         settle();
         return giveUp;
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * When the newest entries of a log reached one stage. One writer, any readers. Entries that are not there yet, or were
  * overwritten by later ones, read 0.
  */
-final class EntryTimes {
+final class StageTimes {
     private static final int ENTRY_COUNT = 1 << 15;
 
     private final AtomicLongArray times = new AtomicLongArray(ENTRY_COUNT);

@@ -8,31 +8,31 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures what 5,000 held reads and 2,000 idle connections cost an agent: submits small jobs with and without them, in
- * turn, and compares how long their placement takes. Then it lets one change answer all held reads.
+ * Measures what 5,000 blocking queries and 2,000 idle connections cost an agent: submits small jobs with and without
+ * them, in turn, and compares how long their placement takes. Then it lets one change answer all blocking queries.
  *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.api.HeldReadsMain [ADDRESS]}, with
+ * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.api.BlockingQueriesMain [ADDRESS]}, with
  * {@code steppe agent --dev --nodes 200 --no-client} at that address, by default {@value #ADDRESS}. Expected: a ratio
  * of about 1.
  */
-public final class HeldReadsMain {
+public final class BlockingQueriesMain {
     static final String ADDRESS = "http://127.0.0.1:4646";
     private static final int HELD_COUNT = 5_000;
     private static final int IDLE_COUNT = 2_000;
     private static final int TURNS = 6;
     private static final int JOBS_PER_TURN = 20;
-    private static final long PATIENCE_MS = 60_000;
+    private static final long TIMEOUT_MS = 60_000;
 
     private final AgentCalls agent;
     private int jobCount;
 
-    private HeldReadsMain(AgentCalls agent) {
+    private BlockingQueriesMain(AgentCalls agent) {
         this.agent = agent;
     }
 
     /** Takes the address of the agent. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        new HeldReadsMain(new AgentCalls(arguments.length == 0 ? ADDRESS : arguments[0])).run();
+        new BlockingQueriesMain(new AgentCalls(arguments.length == 0 ? ADDRESS : arguments[0])).run();
     }
 
     private void run() throws IOException, InterruptedException {
@@ -62,7 +62,7 @@ public final class HeldReadsMain {
             long startNs = System.nanoTime();
             agent.put("/v1/job/" + watched + "/evaluate", "{}");
             double committedMs = ms(startNs);
-            int answered = others.receive(HELD_COUNT, PATIENCE_MS);
+            int answered = others.receive(HELD_COUNT, TIMEOUT_MS);
             System.out.printf(
                     Locale.ROOT,
                     "one change: committed after %.1f ms, %,d held reads answered after %.1f ms%n",
@@ -72,12 +72,12 @@ public final class HeldReadsMain {
         }
     }
 
-    /** Reads that wait for the next change of what is at {@code path}. */
+    /** Blocking queries that wait for the next change of what is at {@code path}. */
     private OpenConnections held(String path) throws IOException, InterruptedException {
         OpenConnections others = new OpenConnections(agent.address());
         long index = settledIndex(path);
         for (int i = 0; i < HELD_COUNT; i++) {
-            others.ask(path + "?wait=5m&index=" + index);
+            others.sendRequest(path + "?wait=5m&index=" + index);
         }
         int early = others.receive(1, TimeUnit.SECONDS.toMillis(1));
         if (early > 0) {

@@ -11,20 +11,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Errors about files say what is wrong, not only the name of the file. */
-final class ErrorSentenceTest {
+final class ErrorMessageTest {
     private static final String TABLES = "src/test/resources/traces/";
 
     @TempDir
     private Path directory;
 
-    private static void assertSaid(int exitCode, String sentence, String... arguments) {
+    private static void assertSaid(int exitCode, String message, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int code = SteppeMain.commandLine()
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments);
-        assertEquals(sentence, err.toString().strip());
+        assertEquals(message, err.toString().strip());
         assertEquals(exitCode, code);
         assertEquals("", out.toString());
     }

@@ -25,20 +25,20 @@ import java.util.stream.Stream;
  * Reads the variables of tasks: {@code nomad/jobs}, and below it those of the job, the group, and each task of the
  * group. A client gets another variable of the namespace only if a template of the group may read it.
  */
-public final class TaskVariables implements VariableReader {
+public final class TaskVariableReader implements VariableReader {
     private final VariableCipher cipher;
 
     /** Decrypts with the keys of the region. */
-    public TaskVariables(VariableKeys keys) {
+    public TaskVariableReader(VariableKeys keys) {
         cipher = new VariableCipher(keys);
     }
 
     @Override
-    public void read(Asked asked, Consumer<Answer> answered) {
+    public void read(Asked request, Consumer<Answer> onResponse) {
         // Reading the keys may wait for a disk.
-        CompletableFuture<Void> unused = CompletableFuture.supplyAsync(() -> answer(asked))
-                .exceptionally(fault -> new Refused(asked.requestId(), "the variables cannot be read: " + fault))
-                .thenAccept(answered);
+        CompletableFuture<Void> unused = CompletableFuture.supplyAsync(() -> response(request))
+                .exceptionally(fault -> new Refused(request.requestId(), "the variables cannot be read: " + fault))
+                .thenAccept(onResponse);
     }
 
     @Override
@@ -63,28 +63,28 @@ public final class TaskVariables implements VariableReader {
         return paths;
     }
 
-    private Answer answer(Asked asked) {
+    private Answer response(Asked request) {
         List<Variable> found = new ArrayList<>();
-        Set<String> paths = new LinkedHashSet<>(paths(asked.job(), asked.group()));
-        if (!asked.paths().isEmpty()) {
-            Predicate<String> isReadable = TemplateVariables.readableBy(asked.group());
-            asked.paths().stream()
+        Set<String> paths = new LinkedHashSet<>(paths(request.job(), request.group()));
+        if (!request.paths().isEmpty()) {
+            Predicate<String> isReadable = TemplateVariables.readableBy(request.group());
+            request.paths().stream()
                     .limit(TemplateVariables.PATHS_MAX)
                     .filter(isReadable)
                     .forEach(paths::add);
         }
         try {
             for (String path : paths) {
-                String key = new VariablePath(asked.job().namespace(), path).key();
-                KeyValue row = asked.table().apply(key);
+                String key = new VariablePath(request.job().namespace(), path).key();
+                KeyValue row = request.table().apply(key);
                 if (row != null) {
                     found.add(new Variable(
                             path, Opaque.of(cipher.decrypt(key, row.value().bytes()))));
                 }
             }
-            return new Variables(asked.requestId(), found);
+            return new Variables(request.requestId(), found);
         } catch (OperatingFault fault) {
-            return new Refused(asked.requestId(), String.valueOf(fault.getMessage()));
+            return new Refused(request.requestId(), String.valueOf(fault.getMessage()));
         }
     }
 }

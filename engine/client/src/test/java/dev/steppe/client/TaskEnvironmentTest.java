@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a task finds in its environment. */
 @StartsProcesses
-final class TaskVariablesTest {
+final class TaskEnvironmentTest {
     private static final Held HELD = new Held(
             List.of(),
             List.of(),
@@ -32,11 +32,11 @@ final class TaskVariablesTest {
                     new Held.Device("other", "nvidia/gpu/T4", List.of("GPU-3"), 0)),
             0);
 
-    private static TaskVariables variables() {
+    private static TaskEnvironment variables() {
         return variables("10.0.0.1");
     }
 
-    private static TaskVariables variables(String address) {
+    private static TaskEnvironment variables(String address) {
         Job job = ClientFixture.job("""
                 {
                   "ID": "shop", "Meta": { "owner": "job", "size": "job", "a-b": "x" },
@@ -56,7 +56,7 @@ final class TaskVariablesTest {
         AssignedAllocation allocation =
                 new AssignedAllocation(new AllocationId(1, 2), new Slot(job.key(), "web", 3), job, HELD);
         Path task = Path.of("/a/main");
-        return new TaskVariables(
+        return new TaskEnvironment(
                 allocation,
                 allocation.group().tasks().get(0),
                 node,
@@ -91,7 +91,7 @@ final class TaskVariablesTest {
 
     @Test
     void theEnvironmentDescribesTheAllocation() {
-        TaskVariables variables = variables();
+        TaskEnvironment variables = variables();
         Map<String, String> env = variables.env();
         Map<String, String> expected = new TreeMap<>(Map.of(
                 "NOMAD_ALLOC_NAME", "shop.web[3]",

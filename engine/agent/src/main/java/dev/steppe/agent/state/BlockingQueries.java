@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Reads of one region that wait for a change. They own no thread: each new state wakes those whose result may differ.
  * Equal reads are looked at once. Everything runs on the thread of the feed, except {@link #hold}.
  */
-public final class HeldReads {
+public final class BlockingQueries {
     private final ScheduledExecutorService executor;
     private final AtomicInteger freeCount;
-    private final Consumer<List<HeldRead>> wake;
+    private final Consumer<List<BlockingQuery>> wake;
     /** Reads of whole tables, by what must change, and by the key of the request. */
     private final Map<Interest, Map<String, Group>> ofTables = new LinkedHashMap<>();
     /** The same for reads of single rows; a new state costs only those whose rows it changed. */
@@ -36,93 +36,94 @@ public final class HeldReads {
      * No reads yet.
      *
      * @param freeCount how many more reads may be held, shared by all regions of the process
-     * @param wake sends the answers of reads that have waited; must not wait
+     * @param wake sends the responses of reads that have waited; must not wait
      */
-    public HeldReads(ScheduledExecutorService executor, AtomicInteger freeCount, Consumer<List<HeldRead>> wake) {
+    public BlockingQueries(
+            ScheduledExecutorService executor, AtomicInteger freeCount, Consumer<List<BlockingQuery>> wake) {
         this.executor = executor;
         this.freeCount = freeCount;
         this.wake = wake;
     }
 
     /** A waiting read. */
-    public static final class HeldRead {
+    public static final class BlockingQuery {
         private final String key;
         private final Function<RegionState, Found> read;
         private final long after;
         private final Interest interest;
         private final HttpServer.Exchange exchange;
-        private final Runnable answer;
+        private final Runnable response;
         private @Nullable ScheduledFuture<?> end;
         private boolean isOver;
 
         /**
-         * A read that waits.
+         * A blocking query.
          *
          * @param key equal for equal requests
          * @param read repeats the read; must be quick, as only the index of its result is used
          * @param after the index that the client has seen
-         * @param answer computes the answer and sends it
+         * @param response computes the response and sends it
          */
-        public HeldRead(
+        public BlockingQuery(
                 String key,
                 Function<RegionState, Found> read,
                 long after,
                 Interest interest,
                 HttpServer.Exchange exchange,
-                Runnable answer) {
+                Runnable response) {
             this.key = key;
             this.read = read;
             this.after = after;
             this.interest = interest;
             this.exchange = exchange;
-            this.answer = answer;
+            this.response = response;
         }
 
         public HttpServer.Exchange exchange() {
             return exchange;
         }
 
-        public void answer() {
-            answer.run();
+        public void response() {
+            response.run();
         }
     }
 
     /** Equal reads, which may have seen different indexes. */
     private static final class Group {
-        private final Set<HeldRead> reads = new LinkedHashSet<>();
+        private final Set<BlockingQuery> reads = new LinkedHashSet<>();
         /** No read has seen less. */
         private long seenMin = Long.MAX_VALUE;
 
-        private void add(HeldRead held) {
-            reads.add(held);
-            seenMin = Math.min(seenMin, held.after);
+        private void add(BlockingQuery query) {
+            reads.add(query);
+            seenMin = Math.min(seenMin, query.after);
         }
 
         /** Adds the reads that are answered by {@code state} to {@code answered}. */
-        private void collect(RegionState state, List<HeldRead> answered) {
+        private void collect(RegionState state, List<BlockingQuery> answered) {
             long index = index(reads.iterator().next(), state);
             if (index <= seenMin) {
                 return;
             }
             seenMin = Long.MAX_VALUE;
-            for (HeldRead held : reads) {
-                if (held.after < index) {
-                    answered.add(held);
+            for (BlockingQuery query : reads) {
+                if (query.after < index) {
+                    answered.add(query);
                 } else {
-                    seenMin = Math.min(seenMin, held.after);
+                    seenMin = Math.min(seenMin, query.after);
                 }
             }
         }
     }
 
-    private static long index(HeldRead held, RegionState state) {
-        if (held.interest instanceof Tables tables) {
+    private static long index(BlockingQuery query, RegionState state) {
+        if (query.interest instanceof Tables tables) {
             return state.changes().of(tables.tables());
         }
         try {
-            return held.read.apply(state).index();
+            return query.read.apply(state).index();
         } catch (RuntimeException fault) {
-            return Long.MAX_VALUE; // The answer will say what is wrong.
+            return Long.MAX_VALUE; // The response will say what is wrong.
         }
     }
 
@@ -130,27 +131,27 @@ public final class HeldReads {
      * Holds a read for at most {@code waitMs}. Returns the action that gives it up when its client is gone; null if too
      * many reads are held. Any thread.
      */
-    public @Nullable Runnable hold(HeldRead held, long waitMs, Supplier<RegionState> newest) {
+    public @Nullable Runnable hold(BlockingQuery query, long waitMs, Supplier<RegionState> newest) {
         if (freeCount.decrementAndGet() < 0) {
             freeCount.incrementAndGet();
             return null;
         }
         executor.execute(() -> {
-            groupsOf(held)
-                    .computeIfAbsent(held.interest, unused -> new HashMap<>())
-                    .computeIfAbsent(held.key, unused -> new Group())
-                    .add(held);
-            if (index(held, newest.get()) > held.after) { // It changed before the read was in the list.
-                finish(held, true);
+            groupsOf(query)
+                    .computeIfAbsent(query.interest, unused -> new HashMap<>())
+                    .computeIfAbsent(query.key, unused -> new Group())
+                    .add(query);
+            if (index(query, newest.get()) > query.after) { // It changed before the read was in the list.
+                finish(query, true);
             } else {
-                held.end = executor.schedule(() -> finish(held, true), waitMs, TimeUnit.MILLISECONDS);
+                query.end = executor.schedule(() -> finish(query, true), waitMs, TimeUnit.MILLISECONDS);
             }
         });
-        return () -> executor.execute(() -> finish(held, false));
+        return () -> executor.execute(() -> finish(query, false));
     }
 
-    private Map<Interest, Map<String, Group>> groupsOf(HeldRead held) {
-        return held.interest instanceof Tables ? ofTables : ofRows;
+    private Map<Interest, Map<String, Group>> groupsOf(BlockingQuery query) {
+        return query.interest instanceof Tables ? ofTables : ofRows;
     }
 
     /** Whether any read depends on single rows. */
@@ -160,7 +161,7 @@ public final class HeldReads {
 
     /** There is a new state; {@code touched} are the rows that changed, null if any may have. */
     void onState(RegionState state, @Nullable Set<Interest> touched) {
-        List<HeldRead> answered = new ArrayList<>();
+        List<BlockingQuery> answered = new ArrayList<>();
         Consumer<Map<String, Group>> collect = byKey -> byKey.values().forEach(group -> group.collect(state, answered));
         ofTables.values().forEach(collect);
         if (touched == null) {
@@ -174,31 +175,31 @@ public final class HeldReads {
         }
     }
 
-    private void finish(HeldRead held, boolean isWanted) {
-        if (!held.isOver) {
-            remove(held);
+    private void finish(BlockingQuery query, boolean isWanted) {
+        if (!query.isOver) {
+            remove(query);
             if (isWanted) {
-                wake.accept(List.of(held));
+                wake.accept(List.of(query));
             }
         }
     }
 
-    private void remove(HeldRead held) {
-        held.isOver = true;
-        Map<String, Group> byKey = groupsOf(held).getOrDefault(held.interest, Map.of());
-        Group group = byKey.get(held.key);
+    private void remove(BlockingQuery query) {
+        query.isOver = true;
+        Map<String, Group> byKey = groupsOf(query).getOrDefault(query.interest, Map.of());
+        Group group = byKey.get(query.key);
         if (group != null) {
-            group.reads.remove(held);
+            group.reads.remove(query);
             if (group.reads.isEmpty()) {
-                byKey.remove(held.key);
+                byKey.remove(query.key);
             }
             if (byKey.isEmpty()) {
-                groupsOf(held).remove(held.interest);
+                groupsOf(query).remove(query.interest);
             }
         }
         freeCount.incrementAndGet();
-        if (held.end != null) {
-            held.end.cancel(false);
+        if (query.end != null) {
+            query.end.cancel(false);
         }
     }
 }

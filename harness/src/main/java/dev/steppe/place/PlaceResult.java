@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes by group, the verdict of every ready node on one more allocation; empty unless requested
  * @param remedies by group without a node, the smallest change that would help; empty unless requested
  */
-public record PlaceAnswer(
+public record PlaceResult(
         Evaluation.Status status,
         SortedMap<String, Integer> queued,
         SortedMap<String, DesiredUpdates> desiredUpdates,

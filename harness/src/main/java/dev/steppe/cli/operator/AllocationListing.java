@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** The rows of a table of allocations. */
-final class AllocationRows {
+final class AllocationListing {
     static final List<String> HEADINGS = List.of("ALLOCATION", "NODE", "NAME", "VERSION", "DESIRED", "STATUS");
 
-    private AllocationRows() {}
+    private AllocationListing() {}
 
     /** In the order of the list; {@code id} shortens ids. */
     static List<List<String>> of(JsonNode allocations, UnaryOperator<String> id) {

@@ -6,8 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Breaches of a contract, without duplicates, in the order found. */
-final class Breaches {
+/** Violations of a contract, without duplicates, in the order found. */
+final class Violations {
     /** Maximum allocation per call, on average. */
     static final int BYTES_MAX = 4_096;
 
@@ -15,13 +15,13 @@ final class Breaches {
 
     private final Set<String> found = new LinkedHashSet<>();
 
-    void addIf(boolean isBroken, String sentence) {
+    void addIf(boolean isBroken, String message) {
         if (isBroken) {
-            found.add(sentence);
+            found.add(message);
         }
     }
 
-    /** Runs {@code questions}; an exception is a breach. */
+    /** Runs {@code questions}; an exception is a violation. */
     void unlessThrown(Runnable questions) {
         try {
             questions.run();
@@ -31,7 +31,7 @@ final class Breaches {
     }
 
     /**
-     * Calls {@code question} repeatedly, after a warm-up, and adds a breach if a call allocates more than
+     * Calls {@code question} repeatedly, after a warm-up, and adds a violation if a call allocates more than
      * {@link #BYTES_MAX} on average.
      */
     void addIfCostly(Runnable question) {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.Content;
-import dev.steppe.agent.http.HttpServer.Answer;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiJson;
@@ -19,16 +19,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/** Puts results into the form of an HTTP answer: JSON for objects, plain text for errors. */
-public final class Answers {
+/** Puts results into the form of an HTTP response: JSON for objects, plain text for errors. */
+public final class Responses {
     private static final String JSON = "application/json";
     private static final ObjectWriter COMPACT = ApiJson.MAPPER.writer();
     private static final ObjectWriter PRETTY = COMPACT.withDefaultPrettyPrinter();
 
-    private Answers() {}
+    private Responses() {}
 
     /** A result of a read; {@code hasLeader}: whether the region has one. */
-    static Answer found(Found found, Query query, boolean hasLeader) {
+    static Response found(Found found, Query query, boolean hasLeader) {
         Found.Body body = found.body().get();
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("X-Nomad-Index", Long.toString(found.index()));
@@ -38,16 +38,16 @@ public final class Answers {
             headers.put("X-Nomad-NextToken", body.nextToken());
         }
         return found.isMissing()
-                ? new Answer(
+                ? new Response(
                         found.status(),
-                        Answer.TEXT,
+                        Response.TEXT,
                         headers,
                         Content.of(body.json().toString()))
                 : json(OK, body.json(), query, headers);
     }
 
     /** The outcome of a change. {@code warnings} go into a header, and into the body if that has a field for them. */
-    public static Answer written(Written written, Query query, List<String> warnings) {
+    public static Response written(Written written, Query query, List<String> warnings) {
         Map<String, String> headers = new LinkedHashMap<>();
         if (written.index() != 0) {
             headers.put("X-Nomad-Index", Long.toString(written.index()));
@@ -61,12 +61,12 @@ public final class Answers {
             }
         }
         return body == null
-                ? new Answer(written.status(), "", headers, Content.NONE)
+                ? new Response(written.status(), "", headers, Content.NONE)
                 : json(written.status(), body, query, headers);
     }
 
-    public static Answer json(int status, Object body, Query query, Map<String, String> headers) {
-        return new Answer(status, JSON, headers, Content.of(jsonBytes(body, isPretty(query))));
+    public static Response json(int status, Object body, Query query, Map<String, String> headers) {
+        return new Response(status, JSON, headers, Content.of(jsonBytes(body, isPretty(query))));
     }
 
     static boolean isPretty(Query query) {
@@ -81,10 +81,10 @@ public final class Answers {
         }
     }
 
-    /** The answer to a request whose handling threw. */
-    public static Answer refusal(Throwable fault) {
+    /** The response to a request whose handling threw. */
+    public static Response refusal(Throwable fault) {
         RequestRefused refused = refused(fault);
-        return Answer.text(refused.status(), refused.sentence());
+        return Response.text(refused.status(), refused.message());
     }
 
     /** Why a request was not carried out. What is no refusal is a fault of ours, and is logged. */

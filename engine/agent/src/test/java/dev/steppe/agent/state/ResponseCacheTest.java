@@ -1,0 +1,83 @@
+package dev.steppe.agent.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import dev.steppe.agent.http.Content;
+import dev.steppe.agent.http.HttpServer.Response;
+import dev.steppe.agent.state.RegionState.Changes;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.agent.state.ResponseCache.Known;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class ResponseCacheTest {
+    private static final long READ_NS = 1_000;
+
+    private final ResponseCache cache = new ResponseCache();
+
+    private static Known known(int byteCount) {
+        Response response = new Response(200, "", Map.of(), Content.of(new byte[byteCount]));
+        return new Known(3, Set.of(Table.NODES), 3, true, response, 5, READ_NS);
+    }
+
+    private static RegionState state(long jobs, long nodes) {
+        return new RegionState(null, new Changes(jobs, 1, 1, 1, nodes, 1, 1));
+    }
+
+    @Test
+    void holdsUntilWhatItDependsOnChanges() {
+        Known known = known(1);
+        cache.keep("/v1/nodes?", known);
+        assertSame(known, cache.find("/v1/nodes?", state(3, 3), true));
+        assertSame(known, cache.find("/v1/nodes?", state(9, 3), true), "a job has changed, but no node");
+        assertNull(cache.find("/v1/nodes?", state(9, 4), true));
+        assertNull(cache.find("/v1/nodes?", state(3, 3), false), "its headers name a leader");
+        assertNull(cache.find("/v1/nodes?os=true", state(3, 3), true));
+    }
+
+    @Test
+    void neverLagsWithoutARecentBacklog() {
+        cache.keep("/v1/nodes?", known(1));
+        assertNull(cache.findRecent("/v1/nodes?", state(3, 6), true, 5, READ_NS + 1));
+        cache.onBacklog(READ_NS - 1_000_000_000);
+        assertNull(cache.findRecent("/v1/nodes?", state(3, 6), true, 5, READ_NS + 1));
+    }
+
+    @Test
+    void mayLagForAMomentInABacklogButNotBehindAWrite() {
+        cache.onBacklog(READ_NS);
+        Known known = known(1);
+        cache.keep("/v1/nodes?", known);
+        RegionState newer = state(3, 6);
+        long momentLaterNs = READ_NS + 19_000_000;
+        assertSame(known, cache.findRecent("/v1/nodes?", newer, true, 5, momentLaterNs));
+        assertNull(cache.findRecent("/v1/nodes?", newer, true, 6, momentLaterNs), "whoever wrote 6 must see it");
+        assertNull(cache.findRecent("/v1/nodes?", newer, true, 5, READ_NS + 20_000_000));
+        assertSame(known, cache.findRecent("/v1/nodes?", state(3, 3), true, 6, READ_NS + 20_000_000));
+    }
+
+    @Test
+    void findsEqualRequestsThatWaitDifferently() {
+        assertEquals("/v1/jobs?prefix=a&filter=b", ResponseCache.key("/v1/jobs", "prefix=a&filter=b"));
+        assertEquals(
+                "/v1/jobs?prefix=a&filter=b",
+                ResponseCache.key("/v1/jobs", "index=7&prefix=a&stale&wait=5s&filter=b&region=east&region=east"));
+        assertEquals("/v1/jobs?filter=index", ResponseCache.key("/v1/jobs", "filter=index"));
+        assertEquals("/v1/jobs?", ResponseCache.key("/v1/jobs", "index=7"));
+    }
+
+    @Test
+    void staysSmall() {
+        cache.keep("huge", known(33 << 20));
+        assertNull(cache.find("huge", state(3, 3), true));
+        for (int i = 0; i < 5; i++) {
+            cache.keep("large " + i, known(10 << 20));
+        }
+        assertNull(cache.find("large 0", state(3, 3), true));
+        assertNotNull(cache.find("large 4", state(3, 3), true));
+    }
+}
