@@ -1,7 +1,6 @@
 package dev.steppe.client.docker;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpContent;
@@ -62,9 +61,7 @@ final class ResponseDecoder {
 
     /** Consumes all of {@code bytes}. */
     void accept(ByteBuffer bytes) throws IOException {
-        byte[] copy = new byte[bytes.remaining()];
-        bytes.get(copy);
-        channel.writeInbound(Unpooled.wrappedBuffer(copy));
+        channel.writeInbound(HEAP.heapBuffer(bytes.remaining()).writeBytes(bytes));
         drain();
     }
 
