@@ -3,8 +3,8 @@
  *
  * <p>Starts one cluster per region in this process, submits a job twice and observes the rollout of the second version,
  * or carries out a {@link dev.steppe.demo.RolloutScript}. Everything in the {@link dev.steppe.demo.DemoReport} comes
- * from applied entries. Owned by the calling thread. Not here: options and output ({@code cli}), servers and nodes
- * ({@code cluster}).
+ * from applied entries. Owned by the calling thread. Not here: options and output ({@code cli.tools}), servers and
+ * nodes ({@code cluster}).
  */
 @NullMarked
 package dev.steppe.demo;

@@ -5,7 +5,7 @@
  * {@link dev.steppe.doctor.Check} has the figure, the verdict, and advice with its reason. What the system does not
  * tell is unknown, which is no fault. Owned by the calling thread.
  *
- * <p>Not here: options and output ({@code cli}).
+ * <p>Not here: options and output ({@code cli.tools}).
  */
 @NullMarked
 package dev.steppe.doctor;

@@ -6,7 +6,7 @@
  * responses are, and returns a {@link dev.steppe.load.LoadReport}. Owned by the calling thread.
  *
  * <p>Not here: generated nodes and jobs ({@code workload}), starting servers ({@code cluster}), options and output
- * ({@code cli}).
+ * ({@code cli.tools}).
  */
 @NullMarked
 package dev.steppe.load;

@@ -5,7 +5,7 @@
  * machine, with or without a log. Reports how much was placed, how fast, and whether anything was allocated twice.
  * Owned by the calling thread.
  *
- * <p>Not here: generated load with clients ({@code load}), options and output ({@code cli}).
+ * <p>Not here: generated load with clients ({@code load}), options and output ({@code cli.tools}).
  */
 @NullMarked
 package dev.steppe.replay;

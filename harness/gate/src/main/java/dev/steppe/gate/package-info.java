@@ -5,7 +5,7 @@
  * the benchmarks in processes of their own; {@link dev.steppe.gate.GateFiles} writes the results in the formats of
  * other tools. Works for any jar that JMH's build made. Owned by the calling thread.
  *
- * <p>Not here: the benchmarks ({@code benchmarks}), options and output ({@code cli}).
+ * <p>Not here: the benchmarks ({@code benchmarks}), and what all command lines share ({@code console}).
  */
 @NullMarked
 package dev.steppe.gate;

@@ -3,7 +3,7 @@
  *
  * <p>Clients of the HTTP API: single requests, rows by the first digits of their ids, and blocking queries until a
  * change has ended. Not here: the server of that API ({@code agent.routes}), and how a command prints a response
- * ({@code cli}).
+ * ({@code cli.operator}).
  */
 @NullMarked
 package dev.steppe.agent.remote;

@@ -4,7 +4,7 @@
  * <p>Turns the JSON documents of one or two runs into tables and charts: one page of HTML that needs nothing else,
  * Markdown, or plain text. Fields that a document lacks are left out, so that runs of other versions can be compared.
  *
- * <p>Not here: running tests ({@code load}), writing the documents ({@code cli}).
+ * <p>Not here: running tests ({@code load}), writing the documents ({@code cli.tools}).
  */
 @NullMarked
 package dev.steppe.load.report;
