@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.console.Console;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -156,14 +157,20 @@ final class DemoCommandTest {
         assertRegion(run, "sao-paulo", "blocked", 1);
     }
 
+    /**
+     * Whether two regions do overlap depends on the machine. {@code two-at-once.txt} makes them overlap by muting their
+     * clients, and {@code DemoJobTest} checks the exact limit.
+     */
     @Test
     @Tag("campaign")
-    void twoMayRunAtOnce() throws Exception {
-        // At this speed the first region runs for seconds, so the second overlaps it on a busy machine too.
-        Run run = steppe("demo", "--json", "--speed", "15", "--seed", "7", "--max-parallel", "2", "--servers", "1");
-        assertEquals(0, run.exitCode(), run.err());
+    void atMostTwoRunAtOnceAlthoughTheJobAllowsAll(@TempDir Path directory) throws Exception {
+        JsonNode job = MAPPER.readTree(Path.of("examples", "multiregion.json").toFile());
+        ((ObjectNode) job.findValue("Strategy")).put("MaxParallel", ORDER.size());
+        Path file = Files.writeString(directory.resolve("job.json"), job.toString());
+        Run run = demo("--job", file.toString(), "--max-parallel", "2", "--servers", "1");
         assertEquals("successful", run.rollout().get("outcome").asText());
-        assertEquals(2, run.rollout().get("maxRunningSeen").asInt());
+        int maxRunning = run.rollout().get("maxRunningSeen").asInt();
+        assertTrue(maxRunning == 1 || maxRunning == 2, "regions at once: " + maxRunning);
     }
 
     @Test

@@ -3,9 +3,11 @@ package dev.steppe.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.cli.tools.JobFile;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -19,18 +21,23 @@ final class DemoJobTest {
             + " \"HealthCheck\": \"task_states\", \"Stagger\": 40000000000},"
             + " \"Tasks\": [{\"Name\": \"server\", \"Driver\": \"exec\", \"Resources\": {\"CPU\": 200}}]}]}";
 
+    private static DemoOptions options(double speed, Optional<Integer> maxParallel) {
+        return new DemoOptions(
+                List.of("tokyo"), 1, 5, maxParallel, Optional.empty(), Optional.empty(), speed, Path.of("unused"), 1);
+    }
+
     private static DemoJob atSpeed(double speed) throws Exception {
-        DemoOptions options = new DemoOptions(
-                List.of("tokyo"),
-                1,
-                5,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                speed,
-                Path.of("unused"),
-                1);
-        return new DemoJob(JobFile.read("careful", CAREFUL.getBytes(StandardCharsets.UTF_8)), options);
+        return new DemoJob(
+                JobFile.read("careful", CAREFUL.getBytes(StandardCharsets.UTF_8)), options(speed, Optional.empty()));
+    }
+
+    @Test
+    void overridesTheLimitOfParallelRegionsOnlyOnRequest() throws Exception {
+        Job job = JobFile.read("example", Files.readAllBytes(Path.of("examples", "multiregion.json")));
+        DemoJob unchanged = new DemoJob(job, options(1, Optional.empty()));
+        DemoJob overridden = new DemoJob(job, options(1, Optional.of(2)));
+        assertEquals(1, unchanged.second().multiregion().maxParallel());
+        assertEquals(2, overridden.second().multiregion().maxParallel());
     }
 
     @Test

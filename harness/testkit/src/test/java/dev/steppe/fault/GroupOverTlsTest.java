@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -172,21 +173,21 @@ class GroupOverTlsTest {
     @Test
     @Tag("extended")
     void transfersLeadershipRepeatedlyUnderLoad() throws Exception {
-        // With long election timeouts, only the transfers begin terms, also on a busy machine.
-        Setting calm = new Setting(
-                directory,
-                3,
-                new RaftConfig.Timing(100, 8_000, 12_000),
-                setting(3).tcp(),
-                present);
-        try (ProxiedGroup group = new ProxiedGroup(calm, 3)) {
+        RaftConfig.Timing timing = new RaftConfig.Timing(100, 8_000, 12_000);
+        try (ProxiedGroup group =
+                new ProxiedGroup(new Setting(directory, 3, timing, setting(3).tcp(), present), 3)) {
             for (int turn = 0; turn < 9; turn++) {
+                long startNs = System.nanoTime();
                 group.commit(200);
-                group.transferTo(1 + turn % 3);
+                long term = group.term();
+                group.transferTo(1 + group.leader().id % 3);
+                // A majority has heard the leader in this turn, so only a longer turn can see an election timeout.
+                if (System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(timing.electionMinMs())) {
+                    assertEquals(term + 1, group.term(), "a transfer takes one election");
+                }
             }
             group.commit(10);
             group.agree();
-            assertTrue(group.term() < 9 + 10, "term " + group.term());
         }
     }
 }

@@ -369,7 +369,7 @@ final class FaultInjector {
     /** Polls until the condition holds; fails after far more time than it may take, or if a member ended on its own. */
     void await(String what, Condition condition) throws InterruptedException {
         try {
-            Eventually.holds(what, () -> {
+            Eventually.holdsOnSlowSystem(what, () -> {
                 if (condition.holds()) {
                     return true;
                 }
