@@ -49,6 +49,24 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>${steppe.root}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+      <!-- steppe-gate.jar is used without the packages, so it carries the licences of the libraries itself. -->
+      <resource>
+        <directory>${steppe.root}/harness/src/dist</directory>
+        <includes>
+          <include>THIRD-PARTY</include>
+          <include>licenses/*</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
