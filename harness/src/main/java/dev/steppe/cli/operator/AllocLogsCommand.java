@@ -2,8 +2,8 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Range;
@@ -89,7 +89,7 @@ final class AllocLogsCommand extends RemoteCommand {
         long offset = 0;
         try (InputStream in = agent.open(path);
                 MappingIterator<JsonNode> frames =
-                        new ObjectMapper().readerFor(JsonNode.class).readValues(in)) {
+                        ApiJson.MAPPER.readerFor(JsonNode.class).readValues(in)) {
             while (frames.hasNextValue()) {
                 JsonNode frame = frames.nextValue();
                 if (frame.has("Data")) {

@@ -46,10 +46,11 @@ final class AllocStatusCommand extends RemoteCommand {
         return 0;
     }
 
-    private static void tasks(Map<String, ApiTaskState> tasks, ReportText text) {
+    private static void tasks(Map<String, JsonNode> tasks, ReportText text) {
         List<List<String>> rows = new ArrayList<>();
         List<List<String>> events = new ArrayList<>();
-        tasks.forEach((name, task) -> {
+        tasks.forEach((name, json) -> {
+            ApiTaskState task = ApiJson.read(json, ApiTaskState.class);
             rows.add(List.of(name, task.state() + (task.failed() ? " (failed)" : ""), Long.toString(task.restarts())));
             task.events().forEach(event -> events.add(List.of(name, event.type(), event.displayMessage())));
         });

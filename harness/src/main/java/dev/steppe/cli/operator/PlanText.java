@@ -1,5 +1,6 @@
 package dev.steppe.cli.operator;
 
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.JobDiff;
 import dev.steppe.agent.object.JobPlan;
 import java.util.Map;
@@ -89,7 +90,8 @@ final class PlanText {
                         });
             }
         }
-        for (JobDiff.OfObject object : content.objects()) {
+        for (Object json : content.objects()) {
+            JobDiff.OfObject object = ApiJson.read(ApiJson.tree(json), JobDiff.OfObject.class);
             if (!object.type().equals(JobDiff.NONE)) {
                 text.line(indent + sign(object.type()) + " " + object.name());
                 content(object.content(), indent + INDENT, text);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.AllocatedResources;
 import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiTaskState;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.jobspec.Times;
@@ -134,8 +135,8 @@ public final class AllocationWriter {
                         isHealthy, /* timestamp= */ null, row.origin().canary(), row.modifyIndex());
     }
 
-    private @Nullable Map<String, ApiTaskState> taskStates(Allocation row, @Nullable NodeRow node) {
-        Map<String, ApiTaskState> reported = ReportedTasks.states(rows.view(), row);
+    private @Nullable Map<String, JsonNode> taskStates(Allocation row, @Nullable NodeRow node) {
+        Map<String, JsonNode> reported = ReportedTasks.states(rows.view(), row);
         return reported == null ? impliedTaskStates(row, node) : reported;
     }
 
@@ -144,7 +145,7 @@ public final class AllocationWriter {
      * null. Simulated tasks do what their allocation does. Clients of earlier releases store states only after a
      * failure or restart.
      */
-    private @Nullable Map<String, ApiTaskState> impliedTaskStates(Allocation row, @Nullable NodeRow nodeRow) {
+    private @Nullable Map<String, JsonNode> impliedTaskStates(Allocation row, @Nullable NodeRow nodeRow) {
         ClientStatus client = row.status().client();
         List<Task> tasks = tasksOf(row);
         boolean isSimulated = nodeRow != null && NodeWriter.isSimulated(nodeRow.node());
@@ -167,8 +168,8 @@ public final class AllocationWriter {
                 startedMs == 0 ? null : Instant.ofEpochMilli(startedMs).toString(),
                 moment(reported.finishedAtMs()),
                 List.of());
-        Map<String, ApiTaskState> states = new LinkedHashMap<>();
-        tasks.forEach(task -> states.put(task.name(), state));
+        Map<String, JsonNode> states = new LinkedHashMap<>();
+        tasks.forEach(task -> states.put(task.name(), ApiJson.tree(state)));
         return states;
     }
 

@@ -10,6 +10,7 @@ import dev.steppe.agent.object.JobDiff;
 import dev.steppe.agent.object.JobDiff.Content;
 import dev.steppe.agent.object.JobDiff.OfField;
 import dev.steppe.agent.object.JobDiff.OfGroup;
+import dev.steppe.agent.object.JobDiff.OfList;
 import dev.steppe.agent.object.JobDiff.OfObject;
 import dev.steppe.agent.object.JobDiff.OfTask;
 import dev.steppe.model.job.Job;
@@ -181,7 +182,7 @@ public final class DiffWriter {
         }
     }
 
-    private static void object(String name, @Nullable JsonNode old, @Nullable JsonNode now, List<OfObject> objects) {
+    private static void object(String name, @Nullable JsonNode old, @Nullable JsonNode now, List<Object> objects) {
         if (old != null && old.equals(now)) {
             return;
         }
@@ -193,7 +194,7 @@ public final class DiffWriter {
     }
 
     /** Objects of a list: those with names are compared by name, others are there or not. */
-    private static void list(String name, @Nullable JsonNode old, @Nullable JsonNode now, List<OfObject> objects) {
+    private static void list(String name, @Nullable JsonNode old, @Nullable JsonNode now, List<Object> objects) {
         Map<String, JsonNode> before = keyed(old);
         Map<String, JsonNode> after = keyed(now);
         TreeSet<String> keys = new TreeSet<>(before.keySet());
@@ -233,7 +234,7 @@ public final class DiffWriter {
         after.stream().filter(text -> !before.contains(text)).forEach(text -> field(name, "", text, false, changes));
         if (!changes.isEmpty()) {
             String type = before.isEmpty() ? ADDED : after.isEmpty() ? DELETED : EDITED;
-            content.objects().add(new OfObject(new Content(changes, List.of()), name, type));
+            content.objects().add(new OfList(changes, name, List.of(), type));
         }
     }
 

@@ -62,7 +62,7 @@ public final class NodeWriter {
 
     private ApiNode.Summary summary(NodeRow row) {
         Node node = row.node();
-        Map<String, Object> drivers = new LinkedHashMap<>();
+        Map<String, ApiNode.Driver> drivers = new LinkedHashMap<>();
         node.equipment()
                 .drivers()
                 .forEach((name, isHealthy) ->

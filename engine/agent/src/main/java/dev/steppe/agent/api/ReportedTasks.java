@@ -1,5 +1,6 @@
 package dev.steppe.agent.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiTaskState;
@@ -69,17 +70,18 @@ public final class ReportedTasks {
      * The states by task; null if none are stored, or they cannot be read, or they are outdated: a client that has lost
      * its record of an allocation reports the end without them.
      */
-    static @Nullable Map<String, ApiTaskState> states(StateView view, Allocation row) {
+    static @Nullable Map<String, JsonNode> states(StateView view, Allocation row) {
         KeyValue stored = stored(view, row);
         try {
             if (stored == null || !(ApiJson.MAPPER.readTree(stored.value().text()) instanceof ObjectNode json)) {
                 return null;
             }
-            Map<String, ApiTaskState> states = ApiTaskState.ofClient(json);
+
             ClientStatus status = row.status().client();
             boolean isOutdated = (status == ClientStatus.COMPLETE || status == ClientStatus.FAILED)
-                    && states.values().stream().anyMatch(task -> !task.state().equals("dead"));
-            return isOutdated ? null : states;
+                    && json.valueStream()
+                            .anyMatch(task -> !task.path("State").asText().equals("dead"));
+            return isOutdated ? null : ApiTaskState.ofClient(json);
         } catch (IOException unreadable) {
             return null;
         }

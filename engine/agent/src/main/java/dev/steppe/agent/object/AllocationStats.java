@@ -23,7 +23,8 @@ public record AllocationStats(
 
     /** The usage of one task or of all. */
     @Schema("ResourceUsage")
-    public record Usage(Cpu cpuStats, Memory memoryStats) {
+    public record Usage(
+            Cpu cpuStats, @Schema(shape = Memory.class) Object memoryStats) {
         static Usage of(double cores, int coreMhz, long memoryBytes, long residentBytes) {
             return new Usage(
                     new Cpu(cores * 100, cores * coreMhz, List.of("Percent")),
@@ -41,6 +42,9 @@ public record AllocationStats(
             long usage,
             List<String> measured,
             @JsonProperty("RSS") @Omitted @Nullable Long resident) {}
+
+    /** The fields of {@link Memory} in the order that a simulated allocation has. */
+    record SimulatedMemory(@JsonProperty("RSS") long resident, long usage, List<String> measured) {}
 
     /** {@code tasks}: those that run, by name. */
     public static AllocationStats of(Map<String, Measurement<TaskStats>> tasks, int coreMhz) {
@@ -70,6 +74,7 @@ public record AllocationStats(
         boolean isRunning = !row.isTerminal() && row.status().client() == Allocation.ClientStatus.RUNNING;
         long memoryBytes = isRunning ? (long) row.resources().memoryMb() << 20 : 0;
         Cpu cpu = new Cpu(null, isRunning ? row.resources().cpuMhz() : 0, List.of());
-        return new AllocationStats(Map.of(), new Usage(cpu, new Memory(memoryBytes, List.of(), memoryBytes)), null);
+        return new AllocationStats(
+                Map.of(), new Usage(cpu, new SimulatedMemory(memoryBytes, memoryBytes, List.of())), null);
     }
 }

@@ -43,7 +43,7 @@ public record ApiAllocation(
             Transition desiredTransition,
             String clientStatus,
             String clientDescription,
-            @Nullable Map<String, ApiTaskState> taskStates,
+            @Schema(shape = ApiTaskState.class) @Nullable Map<String, JsonNode> taskStates,
             String deploymentId,
             @Nullable DeploymentHealth deploymentStatus,
             String followupEvalId,

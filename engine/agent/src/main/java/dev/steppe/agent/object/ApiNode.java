@@ -44,7 +44,7 @@ public record ApiNode(
             String schedulingEligibility,
             String status,
             String statusDescription,
-            Map<String, Object> drivers,
+            Map<String, Driver> drivers,
             @Nullable LastDrain lastDrain,
             long createIndex,
             long modifyIndex) {}
@@ -57,7 +57,8 @@ public record ApiNode(
             @Omitted @Nullable NodeResources nodeResources,
             @Omitted NodeResources.@Nullable Reserved reservedResources) {}
 
-    /** The state of a task driver. */
+    /** The state of a task driver. Filters may name any of Nomad's fields in it. */
+    @Schema(value = "Driver", keywords = "'properties': {}, 'additionalProperties': true")
     public record Driver(boolean detected, boolean healthy, String healthDescription) {}
 
     /** The current drain, or else the last. */
@@ -94,7 +95,10 @@ public record ApiNode(
     @Schema("NodeMeta")
     public record Metadata(
             Map<String, String> meta,
+
+            @Schema(keywords = "'additionalProperties': {'type': 'string', 'nullable': true}")
             Map<String, Object> dynamic,
+
             @JsonProperty("Static") Map<String, String> configured) {}
 
     /** The response to a change of a node. */

@@ -31,7 +31,7 @@ public record ApiQueue(long index, List<WaitingJob> jobs, List<Demand> demand) {
     }
 
     /** A job that waits; its times are null if they are unknown. */
-    @Schema("WaitingJob")
+    @Schema(value = "WaitingJob", keywords = "'nullable': true")
     public record WaitingJob(
             String namespace,
             String jobId,

@@ -2,7 +2,9 @@ package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -21,12 +23,17 @@ public final class ApiSchemas {
     /** The job specification is not a record: it keeps fields that Steppe does not know. */
     private static final ObjectNode JOB_SPECIFICATION = resource("job-specification.json");
 
+    private static final ObjectReader KEYWORDS = ApiJson.MAPPER.reader().with(JsonReadFeature.ALLOW_SINGLE_QUOTES);
+
     private final ObjectNode named = JOB_SPECIFICATION.deepCopy();
     private final Set<Class<?>> described = new HashSet<>();
 
     /** Begins with the schemas of jobs. */
     public ApiSchemas() {
-        addFields((ObjectNode) named.get("Job"), ApiJob.class);
+        // Some responses have only a part of a job's state, so the resource alone lists the required fields.
+        ObjectNode job = (ObjectNode) named.get("Job");
+        JsonNode required = job.remove("required");
+        addFields(job, ApiJob.class).set("required", required);
         described.add(ApiJob.class);
     }
 
@@ -66,20 +73,38 @@ public final class ApiSchemas {
             case "int", "Integer", "long", "Long" -> typed("integer");
             case "double", "Double" -> typed("number");
             case "boolean", "Boolean" -> typed("boolean");
-            case "JsonNode", "Object" -> ofTrees == null ? object() : reference(ofTrees.value());
+            case "JsonNode", "Object" -> ofTrees == null ? object() : trees(ofTrees);
             default -> throw new IllegalArgumentException(plain + " cannot be a part of an object of the API");
         };
     }
 
+    private ObjectNode trees(Schema declared) {
+        if (declared.shape() != Record.class) {
+            return record(declared.shape());
+        }
+        return declared.value().isEmpty() ? object() : reference(declared.value());
+    }
+
     private ObjectNode record(Class<?> type) {
-        Schema name = type.getAnnotation(Schema.class);
-        if (name == null) {
-            return addFields(typed("object"), type);
+        Schema declared = type.getAnnotation(Schema.class);
+        if (declared == null || declared.value().isEmpty()) {
+            return addKeywords(addFields(typed("object"), type), declared);
         }
         if (described.add(type)) {
-            addFields(named.putObject(name.value()).put("type", "object"), type);
+            addKeywords(addFields(named.putObject(declared.value()).put("type", "object"), type), declared);
         }
-        return reference(name.value());
+        return reference(declared.value());
+    }
+
+    private static ObjectNode addKeywords(ObjectNode schema, @Nullable Schema declared) {
+        if (declared == null) {
+            return schema;
+        }
+        try {
+            return schema.setAll((ObjectNode) KEYWORDS.readTree("{" + declared.keywords() + "}"));
+        } catch (IOException fault) {
+            throw new IllegalStateException(declared + " has malformed keywords", fault);
+        }
     }
 
     private ObjectNode addFields(ObjectNode schema, Class<?> type) {
@@ -90,7 +115,7 @@ public final class ApiSchemas {
                 schema.setAll(field(component));
             } else {
                 schema.withObjectProperty("properties").set(component.field(), field(component));
-                if (!component.isNullable()) {
+                if (!component.isNullable() && !component.isOmitted()) {
                     schema.withArrayProperty("required").add(component.field());
                 }
             }
@@ -99,7 +124,8 @@ public final class ApiSchemas {
     }
 
     private ObjectNode field(Component component) {
-        ObjectNode schema = of(component.type(), component.accessor().getAnnotation(Schema.class));
+        Schema declared = component.accessor().getAnnotation(Schema.class);
+        ObjectNode schema = addKeywords(of(component.type(), declared), declared);
         if (component.isNullable() && !component.isOmitted()) {
             // OpenAPI 3.0 ignores the siblings of a reference.
             schema = schema.has("$ref")

@@ -4,12 +4,13 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.io.NumberInput;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a task. Clients store it as JSON with the same fields. */
+/** The state of a task. Clients store it as JSON with the same fields; a newer client may store more. */
 @Schema("TaskState")
 public record ApiTaskState(
         String state,
@@ -38,45 +39,41 @@ public record ApiTaskState(
             @Omitted @Nullable String setupError,
             @Omitted @Nullable String driverError,
             @Omitted @Nullable String validationError,
-            @Omitted @Nullable String restartReason) {}
+            @Omitted @Nullable String restartReason) {
+        static Derived of(Event event) {
+            Map<String, String> details = event.details();
+            String type = event.type();
+            String text = event.displayMessage();
+            boolean hasExited = details.containsKey("exit_code");
+            String exitMessage = hasExited ? details.getOrDefault("exit_message", "") : null;
+            return new Derived(
+                    hasExited ? NumberInput.parseAsInt(details.get("exit_code"), 0) : null,
+                    hasExited ? NumberInput.parseAsInt(details.get("signal"), 0) : null,
+                    type.equals("Task Setup") ? text : exitMessage,
+                    details.containsKey("start_delay") ? NumberInput.parseAsLong(details.get("start_delay"), 0) : null,
+                    details.containsKey("fails_task") ? true : null,
+                    type.equals("Setup Failure") ? text : null,
+                    type.equals("Driver Failure") ? text : null,
+                    type.equals("Failed Validation") ? text : null,
+                    type.equals("Restart Signaled") || type.equals("Not Restarting") ? text : null);
+        }
+    }
 
     /** The states of an allocation's tasks. */
     @Schema("TaskStates")
     public record ByTask(@JsonValue Map<String, ApiTaskState> tasks) {}
 
-    /** Reads the states that a client has written, by task. */
-    public static Map<String, ApiTaskState> ofClient(JsonNode tasks) {
-        Map<String, ApiTaskState> states = new LinkedHashMap<>();
-        for (Map.Entry<String, JsonNode> task : tasks.properties()) {
-            states.put(
-                    task.getKey(),
-                    ApiJson.read(task.getValue(), ApiTaskState.class).withDerivedFields());
+    /** The states that a client has written, by task. Adds the derived fields to the events in {@code tasks}. */
+    public static Map<String, JsonNode> ofClient(JsonNode tasks) {
+        Map<String, JsonNode> states = new LinkedHashMap<>();
+        tasks.forEachEntry(states::put);
+        for (JsonNode state : tasks) {
+            for (JsonNode element : state.path("Events")) {
+                if (element instanceof ObjectNode event) {
+                    event.setAll((ObjectNode) ApiJson.tree(Derived.of(ApiJson.read(event, Event.class))));
+                }
+            }
         }
         return states;
-    }
-
-    private ApiTaskState withDerivedFields() {
-        List<Event> whole =
-                events.stream().map(event -> withDerivedFields(event)).toList();
-        return new ApiTaskState(state, failed, restarts, lastRestart, startedAt, finishedAt, whole);
-    }
-
-    private static Event withDerivedFields(Event event) {
-        Map<String, String> details = event.details();
-        String type = event.type();
-        String text = event.displayMessage();
-        boolean hasExited = details.containsKey("exit_code");
-        String exitMessage = hasExited ? details.getOrDefault("exit_message", "") : null;
-        Derived derived = new Derived(
-                hasExited ? NumberInput.parseAsInt(details.get("exit_code"), 0) : null,
-                hasExited ? NumberInput.parseAsInt(details.get("signal"), 0) : null,
-                type.equals("Task Setup") ? text : exitMessage,
-                details.containsKey("start_delay") ? NumberInput.parseAsLong(details.get("start_delay"), 0) : null,
-                details.containsKey("fails_task") ? true : null,
-                type.equals("Setup Failure") ? text : null,
-                type.equals("Driver Failure") ? text : null,
-                type.equals("Failed Validation") ? text : null,
-                type.equals("Restart Signaled") || type.equals("Not Restarting") ? text : null);
-        return new Event(type, event.time(), text, details, derived);
     }
 }

@@ -1,6 +1,5 @@
 package dev.steppe.agent.object;
 
-import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.steppe.model.volume.Volume;
 import java.util.List;
@@ -21,7 +20,7 @@ public record ApiVolume(
             String id,
             String name,
             String namespace,
-            @JsonPropertyDescription("host or csi") String type,
+            @Schema(keywords = "'enum': ['host', 'csi']") String type,
             String pluginId,
             String nodeId,
             String nodePool,

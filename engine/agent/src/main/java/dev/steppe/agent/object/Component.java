@@ -1,5 +1,6 @@
 package dev.steppe.agent.object;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.reflect.Method;
@@ -67,6 +68,6 @@ record Component(String field, Method accessor, Type type, boolean isNullable, b
     }
 
     boolean isOmitted() {
-        return accessor.isAnnotationPresent(Omitted.class);
+        return accessor.isAnnotationPresent(Omitted.class) || accessor.isAnnotationPresent(JsonInclude.class);
     }
 }

@@ -15,7 +15,9 @@ public record JobDiff(@JsonUnwrapped Content content, String id, List<OfGroup> t
     public static final String EDITED = "Edited";
 
     /** The plain values and the nested objects of a part. */
-    public record Content(List<OfField> fields, List<OfObject> objects) {}
+    public record Content(
+            List<OfField> fields,
+            @Schema(shape = OfObject.class) List<Object> objects) {}
 
     /** {@code updates} counts what a plan would do with the group's allocations. */
     @Schema("GroupDiff")
@@ -34,9 +36,12 @@ public record JobDiff(@JsonUnwrapped Content content, String id, List<OfGroup> t
             String type,
             @Nullable List<String> annotations) {}
 
-    /** A block, or a list of plain values. */
+    /** A block. */
     @Schema("ObjectDiff")
     public record OfObject(@JsonUnwrapped Content content, String name, String type) {}
+
+    /** A list of plain values: the fields of {@link OfObject} in another order, without nested objects. */
+    public record OfList(List<OfField> fields, String name, List<Object> objects, String type) {}
 
     /** A plain value; empty on the side that does not have it. */
     @Schema("FieldDiff")

@@ -32,7 +32,7 @@ public record JobScale(
             int previousCount,
             boolean error,
             String message,
-            @Nullable Object meta,
+            @Schema(keywords = "'type': 'object'") @Nullable Object meta,
             long time,
             @Nullable String evalId,
             long createIndex) {

@@ -1,13 +1,14 @@
 package dev.steppe.agent.object;
 
-import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** One of a sequence of objects without separators; empty as a heartbeat. {@code offset}: where the data end. */
-@Schema("LogFrame")
+/** A piece of a file or a log. {@code offset}: where the data end. */
+@Schema(
+        value = "LogFrame",
+        keywords = "'description': 'One of a sequence of objects without separators; empty as a heartbeat.'")
 public record LogFrame(
-        @JsonPropertyDescription("in base64") @Omitted @Nullable
+        @Schema(keywords = "'format': 'byte'") @Omitted @Nullable
         String data,
 
         @Omitted @Nullable String file,

@@ -1,6 +1,7 @@
 package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +19,13 @@ public record Member(String name, String addr, int port, Tags tags, String statu
             @JsonProperty("dc") @Omitted @Nullable String datacenter,
             @JsonProperty("build") @Omitted @Nullable String build) {}
 
-    /** The servers that an agent knows, after its own name and place. */
+    /**
+     * The servers that an agent knows, after its own name and place; those of other regions as their agents list them.
+     */
     @Schema("Members")
     public record All(
             String serverName,
             String serverRegion,
             @JsonProperty("ServerDC") String serverDc,
-            List<Member> members) {}
+            @Schema(shape = Member.class) List<JsonNode> members) {}
 }

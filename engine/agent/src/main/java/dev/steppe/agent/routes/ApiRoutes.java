@@ -8,7 +8,6 @@ import dev.steppe.agent.routing.RouteTable;
 import dev.steppe.agent.state.Regions;
 import dev.steppe.agent.tls.CertificateWatch;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,16 +32,12 @@ final class ApiRoutes {
      */
     static RouteTable table(
             Regions regions,
+            Map<String, EventStreams> streams,
             ScheduledExecutorService executor,
             ScheduledExecutorService files,
             LongSupplier wallClock,
             CertificateWatch certificates) {
-        Map<String, EventStreams> streams = new HashMap<>();
-        for (String name : regions.names()) {
-            EventStreams ofRegion = new EventStreams(regions.named(name), executor);
-            ofRegion.start();
-            streams.put(name, ofRegion);
-        }
+
         List<Route> routes = new ArrayList<>();
         routes.addAll(JobReads.routes());
         routes.addAll(new JobWrites(wallClock).routes());

@@ -26,6 +26,7 @@ import dev.steppe.agent.routing.ReadDispatcher;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Endpoint;
+import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.RouteTable;
 import dev.steppe.agent.state.BlockingQueries;
 import dev.steppe.agent.state.FeedExecutor;
@@ -50,6 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -120,7 +122,7 @@ public final class ApiServer implements AutoCloseable {
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
             }
         }
-        routes = ApiRoutes.table(regions, feeds, files, wallClock, certificates);
+        routes = ApiRoutes.table(regions, EventStreams.startAll(regions, feeds), feeds, files, wallClock, certificates);
         repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
     }
 
@@ -292,15 +294,17 @@ public final class ApiServer implements AutoCloseable {
                     .apply(call)
                     .whenComplete(
                             (response, fault) -> exchange.respond(fault == null ? response : Responses.refusal(fault)));
+        } else if (endpoint instanceof Route.Fetch fetch) {
+            respond(fetch.fetch().apply(call).thenApply(body -> new Written(0, body)), call, warnings, exchange);
         } else if (endpoint instanceof Route.Write write) {
-            write.write()
-                    .apply(call)
-                    .whenComplete((written, fault) -> exchange.respond(
-                            fault == null
-                                    ? Responses.written(written, call.query(), warnings)
-                                    : Responses.refusal(fault)));
+            respond(write.write().apply(call), call, warnings, exchange);
         } else if (endpoint instanceof Route.Streaming streaming) {
             streaming.start().begin(call, exchange);
         }
+    }
+
+    private static void respond(CompletionStage<Written> outcome, Call call, List<String> warnings, Exchange exchange) {
+        outcome.whenComplete((written, fault) -> exchange.respond(
+                fault == null ? Responses.written(written, call.query(), warnings) : Responses.refusal(fault)));
     }
 }

@@ -19,6 +19,7 @@ import dev.steppe.agent.object.ApiEvent;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.Regions;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
@@ -79,18 +80,30 @@ final class EventStreams {
             return keys != null
                     && (keys.contains("*")
                             || keys.contains(event.key())
-                            || event.filterKeys().stream().anyMatch(keys::contains));
+                            || event.filterKeys().stream().anyMatch(keys::contains)
+                            // The empty key selects the events that name their job but no deployment.
+                            || (keys.contains("") && event.filterKeys().size() == 1));
         }
     }
 
-    EventStreams(Region region, ScheduledExecutorService executor) {
+    private EventStreams(Region region, ScheduledExecutorService executor) {
         this.region = region;
         this.executor = executor;
         restoreIndex = region.feed().state().view().shift().restoreIndex();
     }
 
-    /** Follows the state from now on. */
-    void start() {
+    /** Follows the state of each region from now on; returns the streams by region. */
+    static Map<String, EventStreams> startAll(Regions regions, ScheduledExecutorService executor) {
+        Map<String, EventStreams> byRegion = new HashMap<>();
+        for (String name : regions.names()) {
+            EventStreams streams = new EventStreams(regions.named(name), executor);
+            streams.start();
+            byRegion.put(name, streams);
+        }
+        return byRegion;
+    }
+
+    private void start() {
         executor.execute(() -> region.feed().follow(this::onView));
         ScheduledFuture<?> unused = executor.scheduleWithFixedDelay(
                 () -> subscribers.removeIf(subscriber -> !subscriber.take(HEARTBEAT)),

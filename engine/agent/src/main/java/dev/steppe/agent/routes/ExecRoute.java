@@ -6,12 +6,12 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
@@ -149,7 +149,7 @@ final class ExecRoute {
     private static List<String> words(String json) {
         List<String> words = new ArrayList<>();
         try {
-            JsonNode list = new ObjectMapper().readTree(json);
+            JsonNode list = ApiJson.MAPPER.readTree(json);
             list.forEach(word -> words.add(word.asText()));
         } catch (JsonProcessingException malformed) {
             words.clear();

@@ -9,7 +9,6 @@ import dev.steppe.agent.object.FileEntry;
 import dev.steppe.agent.object.LogFrame;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
-import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.client.AllocationFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,19 +30,9 @@ final class FileRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.write(
-                                "GET",
-                                "/v1/client/fs/ls/{id}",
-                                "lists files of an allocation",
-                                FileEntry[].class,
-                                this::list)
+                Route.fetch("/v1/client/fs/ls/{id}", "lists files of an allocation", FileEntry[].class, this::list)
                         .with("path"),
-                Route.write(
-                                "GET",
-                                "/v1/client/fs/stat/{id}",
-                                "describes a file of an allocation",
-                                FileEntry.class,
-                                this::stat)
+                Route.fetch("/v1/client/fs/stat/{id}", "describes a file of an allocation", FileEntry.class, this::stat)
                         .with("path"),
                 new Route(
                         "GET",
@@ -72,14 +61,14 @@ final class FileRoutes {
         Object of(AllocationFiles files) throws IOException;
     }
 
-    private CompletionStage<Written> files(Call call, FileRead read) {
+    private CompletionStage<?> files(Call call, FileRead read) {
         TaskRoutes.Target target = TaskRoutes.target(call);
         return target.runtime()
                 .files(target.id())
                 .thenApplyAsync(
                         files -> {
                             try {
-                                return new Written(0, read.of(files));
+                                return read.of(files);
                             } catch (IOException e) {
                                 throw new RequestRefused(NOT_FOUND, unreadable(path(call), e));
                             }
@@ -96,13 +85,13 @@ final class FileRoutes {
         return "cannot read " + path + ": " + (isMissing ? "no such file or directory" : TaskRoutes.message(fault));
     }
 
-    private CompletionStage<Written> list(Call call) {
+    private CompletionStage<?> list(Call call) {
         return files(
                 call,
                 files -> files.list(path(call)).stream().map(FileEntry::of).toList());
     }
 
-    private CompletionStage<Written> stat(Call call) {
+    private CompletionStage<?> stat(Call call) {
         return files(call, files -> FileEntry.of(files.stat(path(call))));
     }
 

@@ -108,12 +108,14 @@ final class NodeRoutes {
                         }
                     }
                     NodeWriter writer = new NodeWriter(state.rows());
-                    boolean hasOs = call.query().flag("os");
-                    boolean hasResources = call.query().flag("resources");
+
                     return new Listing<NodeRow>(
                                     ApiNode.class,
                                     row -> Listing.place(row.ordinal()),
-                                    row -> writer.stub(row, hasOs, hasResources),
+                                    row -> writer.stub(
+                                            row,
+                                            call.query().flag("os"),
+                                            call.query().flag("resources")),
                                     writer::node)
                             .write(rows.stream(), call.query());
                 },

@@ -42,8 +42,7 @@ final class RolloutRoutes {
 
     List<Route> routes() {
         List<Route> routes = new ArrayList<>();
-        routes.add(Route.write(
-                "GET",
+        routes.add(Route.fetch(
                 "/v1/rollout/{job}",
                 "shows the newest rollout of a job in all regions",
                 ApiRollout.class,
@@ -53,9 +52,13 @@ final class RolloutRoutes {
         verbs.put("resume", "resumes a rollout");
         verbs.put("release", "ends the wait for approvals, time or other regions");
         verbs.put("abort", "fails a rollout in all regions that have not completed it");
-        verbs.forEach((verb, summary) -> routes.add(
-                Route.write("PUT", "/v1/rollout/{job}/" + verb, summary, ApiRollout.class, call -> command(call, verb))
-                        .reading(Field.text("Region"))));
+        verbs.forEach((verb, summary) -> routes.add(Route.write(
+                        "PUT",
+                        "/v1/rollout/{job}/" + verb,
+                        summary,
+                        ApiRollout.class,
+                        call -> command(call, verb).thenApply(rollout -> new Written(0, rollout)))
+                .reading(Field.text("Region"))));
         routes.add(Route.write(
                 "PUT",
                 "/v1/rollout/{job}/retry",
@@ -65,7 +68,7 @@ final class RolloutRoutes {
         return routes;
     }
 
-    private static CompletionStage<Written> command(Call call, String verb) {
+    private static CompletionStage<ApiRollout> command(Call call, String verb) {
         TreeMap<String, String> arguments = new TreeMap<>();
         String region = call.optionalJson().path("Region").asText("");
         if (!region.isEmpty()) {
@@ -75,7 +78,7 @@ final class RolloutRoutes {
                 .read(
                         requestId -> new GatewayMessage.CommandRollout(requestId, call.job(), verb, arguments),
                         GatewayMessage.Rollout.class)
-                .thenApply(rollout -> new Written(0, ApiRollout.of(rollout.report(), rollout.problem())));
+                .thenApply(rollout -> ApiRollout.of(rollout.report(), rollout.problem()));
     }
 
     /** The version of the newest rollout. A region that never started it does not keep it; the first one does. */

@@ -79,7 +79,7 @@ final class ServerMembers {
     CompletionStage<HttpServer.Response> response(Call call) {
         Region own = call.region();
         Regions regions = call.regions();
-        List<CompletableFuture<List<Member>>> parts = new ArrayList<>();
+        List<CompletableFuture<List<JsonNode>>> parts = new ArrayList<>();
         for (String name : call.query().flag(LOCAL) ? List.of(own.name()) : regions.allNames()) {
             parts.add(regions.has(name) ? here(regions, regions.named(name)) : elsewhere(regions, name));
         }
@@ -93,14 +93,14 @@ final class ServerMembers {
         });
     }
 
-    private CompletableFuture<List<Member>> here(Regions regions, Region region) {
+    private CompletableFuture<List<JsonNode>> here(Regions regions, Region region) {
         CompletableFuture<Members> ofLeader = region.access().status().leaderId() < 0
                 ? CompletableFuture.completedFuture(NO_LEADER)
                 : region.read(GatewayMessage.DescribeMembers::new, Members.class)
                         .toCompletableFuture()
                         .completeOnTimeout(NO_LEADER, LEADER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                         .exceptionally(fault -> NO_LEADER);
-        return ofLeader.thenCompose(members -> all(ServerRoutes.servers(region).stream()
+        return ofLeader.thenCompose(members -> trees(ServerRoutes.servers(region).stream()
                 .map(server -> member(regions, region, Server.of(region, server), members))
                 .toList()));
     }
@@ -134,7 +134,7 @@ final class ServerMembers {
     }
 
     /** As an agent of the region lists them; if it does not answer, those of the configuration. */
-    private CompletableFuture<List<Member>> elsewhere(Regions regions, String name) {
+    private CompletableFuture<List<JsonNode>> elsewhere(Regions regions, String name) {
         return regions.read(name, "/v1/agent/members?" + LOCAL + "=true")
                 .thenCompose(response -> response == null
                         ? configured(regions, name)
@@ -143,19 +143,24 @@ final class ServerMembers {
     }
 
     /** Agents of earlier releases list the servers of all regions. */
-    private static List<Member> of(String region, JsonNode response) {
+    private static List<JsonNode> of(String region, JsonNode response) {
         return ApiJson.read(response, Member.All.class).members().stream()
-                .filter(member -> member.tags().region().equals(region))
+                .filter(member ->
+                        ApiJson.read(member, Member.class).tags().region().equals(region))
                 .toList();
     }
 
-    private CompletableFuture<List<Member>> configured(Regions regions, String name) {
+    private CompletableFuture<List<JsonNode>> configured(Regions regions, String name) {
         List<CompletableFuture<Member>> members = new ArrayList<>();
         regions.remoteServers(name).forEach((memberId, address) -> {
             Server server = Server.at(name, memberId, address);
             members.add(probe.isAlive(server.host(), server.port()).thenApply(server::write));
         });
-        return all(members);
+        return trees(members);
+    }
+
+    private static CompletableFuture<List<JsonNode>> trees(List<CompletableFuture<Member>> members) {
+        return all(members).thenApply(known -> known.stream().map(ApiJson::tree).toList());
     }
 
     private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {

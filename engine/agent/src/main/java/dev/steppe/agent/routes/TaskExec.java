@@ -2,13 +2,13 @@ package dev.steppe.agent.routes;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Socket;
 import dev.steppe.agent.http.HttpServer.SocketReceiver;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecOutput;
 import dev.steppe.client.driver.ExecSession;
@@ -28,7 +28,6 @@ import java.util.concurrent.RejectedExecutionException;
  * since that may block too.
  */
 final class TaskExec implements ExecOutput, SocketReceiver {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /** Most rows and columns of a terminal. */
     private static final int SIDE_MAX = 10_000;
@@ -97,7 +96,7 @@ final class TaskExec implements ExecOutput, SocketReceiver {
     @Override
     public CompletionStage<Void> onText(String text) {
         try {
-            JsonNode frame = MAPPER.readTree(text);
+            JsonNode frame = ApiJson.MAPPER.readTree(text);
             JsonNode input = frame.path("stdin");
             int rows = frame.at("/tty_size/height").asInt();
             int columns = frame.at("/tty_size/width").asInt();

@@ -83,14 +83,12 @@ final class TaskRoutes {
 
     private static List<Route> reports() {
         return List.of(
-                Route.write(
-                        "GET",
+                Route.fetch(
                         "/v1/client/allocation/{id}/checks",
                         "shows the checks of an allocation",
                         ApiAllocation.Checks.class,
                         TaskRoutes::checks),
-                Route.write(
-                        "GET",
+                Route.fetch(
                         statesPath("{id}"),
                         "shows the states and events of the tasks of an allocation",
                         ApiTaskState.ByTask.class,
@@ -215,23 +213,23 @@ final class TaskRoutes {
         return client.latest(id);
     }
 
-    private static CompletionStage<Written> states(Call call) {
+    private static CompletionStage<?> states(Call call) {
         AllocationUpdate latest = latest(call);
         return CompletableFuture.completedFuture(
-                new Written(0, ApiTaskState.ofClient(TaskStates.of(latest == null ? Map.of() : latest.tasks()))));
+                ApiTaskState.ofClient(TaskStates.of(latest == null ? Map.of() : latest.tasks())));
     }
 
-    private static CompletionStage<Written> checks(Call call) {
+    private static CompletionStage<?> checks(Call call) {
         AllocationUpdate latest = latest(call); // Refuses an allocation that does not exist.
         NodeClient client = latest == null ? null : call.region().access().clientOf(latest.id());
         if (latest == null || client == null) {
-            return CompletableFuture.completedFuture(new Written(0, Map.of()));
+            return CompletableFuture.completedFuture(Map.of());
         }
         Allocation row = call.region().access().view().allocation(latest.id());
         String group = row == null ? "" : row.slot().name();
         return client.runtime()
                 .checks(latest.id())
-                .handle((checks, fault) -> new Written(0, byName(checks == null ? latest.checks() : checks, group)));
+                .handle((checks, fault) -> byName(checks == null ? latest.checks() : checks, group));
     }
 
     private static ApiAllocation.Checks byName(List<CheckResult> checks, String group) {

@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of a variable or its lock. It is made on top of the state that is known here, under the condition that
- * this is the newest; otherwise again. What users wrote into a variable is in no refusal.
+ * One change of a variable or its lock, as a compare-and-set against the local state. It is retried on the newer state
+ * if another write came first. No refusal quotes the items of a variable.
  */
 final class VariableWrites {
     private static final int ITEMS_MAX_BYTES = 65_536;

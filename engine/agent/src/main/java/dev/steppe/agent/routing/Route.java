@@ -51,6 +51,9 @@ public record Route(String method, String path, String summary, Inputs inputs, C
     /** The same, when it is known. */
     public record Later(Function<Call, CompletionStage<HttpServer.Response>> response) implements Endpoint {}
 
+    /** Reads what a client or the leader knows and the state does not have. */
+    public record Fetch(Function<Call, CompletionStage<?>> fetch) implements Endpoint {}
+
     /** Changes something. */
     public record Write(Function<Call, CompletionStage<Written>> write) implements Endpoint {}
 
@@ -85,6 +88,10 @@ public record Route(String method, String path, String summary, Inputs inputs, C
 
     public static Route report(String path, String summary, Class<?> result, Function<Call, ?> report) {
         return new Route("GET", path, summary, List.of(), result, new Report(report));
+    }
+
+    public static Route fetch(String path, String summary, Class<?> result, Function<Call, CompletionStage<?>> fetch) {
+        return new Route("GET", path, summary, List.of(), result, new Fetch(fetch));
     }
 
     public static Route write(

@@ -46,6 +46,33 @@ final class ApiJsonTest {
     }
 
     @Test
+    void taskStatesKeepTheFieldsThatANewerClientHasStored() throws IOException {
+        String stored = "{'t':{'State':'dead','Newer':1,'Events':[{'Type':'Killed','Details':{'fails_task':''},'Too':2";
+        JsonNode tasks = ApiJson.MAPPER.readTree((stored + "}]}}").replace('\'', '"'));
+        assertEquals(
+                stored + ",'FailsTask':true}]}}",
+                ApiJson.tree(ApiTaskState.ofClient(tasks)).toString().replace('"', '\''));
+    }
+
+    @Test
+    void schemasHaveTheirDeclaredKeywordsAndShapes() {
+        ApiSchemas schemas = new ApiSchemas();
+        List.of(ApiVolume.class, ApiQueue.class, ApiRollout.class, LogFrame.class)
+                .forEach(schemas::of);
+        JsonNode named = schemas.named();
+        assertEquals("csi", named.at("/Volume/properties/Type/enum/1").asText());
+        assertEquals("byte", named.at("/LogFrame/properties/Data/format").asText());
+        assertEquals("true", named.at("/WaitingJob/nullable").asText());
+        assertEquals(
+                "#/components/schemas/TaskState",
+                named.at("/AllocationStub/properties/TaskStates/additionalProperties/$ref")
+                        .asText());
+        assertEquals(
+                "[\"Namespace\",\"JobID\",\"ID\",\"JobVersion\",\"Problem\"]",
+                named.at("/Rollout/required").toString());
+    }
+
+    @Test
     void schemaDistinguishesNullFromOmitted() {
         JsonNode schema = new ApiSchemas().of(Outer.class);
         assertEquals(
