@@ -1,11 +1,11 @@
 package dev.steppe.cli.operator;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.JobDiff;
 import dev.steppe.agent.object.JobPlan;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,7 +29,8 @@ final class PlanText {
             }
         }
         plan.annotations().desiredTgUpdates().forEach((group, updates) -> {
-            String counts = Stream.concat(count(updates.ignore(), "unchanged"), changes(updates))
+            String counts = counts(updates)
+                    .map(count -> count.getValue().asLong() + " " + words(count.getKey()))
                     .collect(Collectors.joining(", "));
             text.line("group " + group + ": " + (counts.isEmpty() ? "no allocations" : counts));
         });
@@ -42,29 +43,31 @@ final class PlanText {
     static boolean changesSomething(JobPlan plan) {
         return (plan.diff() != null && !plan.diff().type().equals(JobDiff.NONE))
                 || plan.annotations().desiredTgUpdates().values().stream()
-                        .flatMap(PlanText::changes)
-                        .findAny()
-                        .isPresent();
+                        .flatMap(PlanText::counts)
+                        .anyMatch(count -> !count.getKey().equals("Ignore"));
     }
 
-    private static Stream<String> changes(JobPlan.Updates updates) {
-        return Stream.of(
-                        count(updates.place(), "to start"),
-                        count(updates.migrate(), "to move"),
-                        count(updates.stop(), "to stop"),
-                        count(updates.inPlaceUpdate(), "to update in place"),
-                        count(updates.destructiveUpdate(), "to replace"),
-                        count(updates.canary(), "to start as canaries"),
-                        count(updates.preemptions(), "to preempt"),
-                        count(updates.disconnect(), "Disconnect"),
-                        count(updates.reconnect(), "Reconnect"),
-                        count(updates.rescheduleNow(), "to start elsewhere"),
-                        count(updates.rescheduleLater(), "to start elsewhere later"))
-                .flatMap(Function.identity());
+    /** The counts above zero, in the order of the response; Nomad's order differs from Steppe's. */
+    private static Stream<Map.Entry<String, JsonNode>> counts(Object updates) {
+        return ApiJson.tree(updates)
+                .propertyStream()
+                .filter(count -> count.getValue().asLong() > 0);
     }
 
-    private static Stream<String> count(int count, String change) {
-        return count > 0 ? Stream.of(count + " " + change) : Stream.empty();
+    private static String words(String change) {
+        return switch (change) {
+            case "Ignore" -> "unchanged";
+            case "Place" -> "to start";
+            case "Stop" -> "to stop";
+            case "Migrate" -> "to move";
+            case "InPlaceUpdate" -> "to update in place";
+            case "DestructiveUpdate" -> "to replace";
+            case "Canary" -> "to start as canaries";
+            case "Preemptions" -> "to preempt";
+            case "RescheduleNow" -> "to start elsewhere";
+            case "RescheduleLater" -> "to start elsewhere later";
+            default -> change;
+        };
     }
 
     /** A part of the job that differs; of a new or deleted part only the title. */

@@ -49,7 +49,7 @@ public final class PlanWriter {
      * @param job what would be stored
      */
     public JobPlan plan(DryRun run, @Nullable JobVersion current, Job job, Options options) {
-        Map<String, JobPlan.Updates> updates = new LinkedHashMap<>();
+        Map<String, Object> updates = new LinkedHashMap<>();
         Map<String, Map<String, Integer>> labelled = new LinkedHashMap<>();
         Map<String, PlacementFailure> failures = new LinkedHashMap<>();
         for (GroupPlan group : run.groups()) {

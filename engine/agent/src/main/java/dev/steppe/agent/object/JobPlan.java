@@ -23,7 +23,9 @@ public record JobPlan(
         long index,
         long checkIndex) {
     /** The effects on allocations. */
-    public record Annotations(Map<String, Updates> desiredTgUpdates, List<ApiAllocation.Stub> preemptedAllocs) {}
+    public record Annotations(
+            @Schema(shape = Updates.class) Map<String, Object> desiredTgUpdates,
+            List<ApiAllocation.Stub> preemptedAllocs) {}
 
     /** The numbers of a group's allocations by what would happen to them. */
     @Schema("DesiredUpdates")
