@@ -17,7 +17,7 @@ public final class Eventually {
     /** Shorter than the timeouts of test classes, which cannot name the last value. */
     private static final Duration DEADLINE = Duration.ofSeconds(50);
 
-    private static final Duration SLOW_DEADLINE = Duration.ofSeconds(120);
+    private static final Duration SLOW_DEADLINE = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private Eventually() {}
