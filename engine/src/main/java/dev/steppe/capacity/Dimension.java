@@ -3,7 +3,8 @@ package dev.steppe.capacity;
 import dev.steppe.model.job.Resources;
 
 /**
- * The dimensions of resources, in the order in which they are checked ({@code engine/docs/reference/capacity.md#what-must-fit}).
+ * The dimensions of resources, in the order in which they are checked
+ * ({@code engine/docs/reference/capacity.md#what-must-fit}).
  */
 public enum Dimension {
     CPU("cpu", "MHz of CPU"),

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The targets that conditions on devices can use ({@code engine/docs/reference/feasibility.md#devices}). Any other target has no
- * value on any device.
+ * The targets that conditions on devices can use ({@code engine/docs/reference/feasibility.md#devices}). Any other
+ * target has no value on any device.
  */
 final class DeviceTargets {
     private static final String START = "${";

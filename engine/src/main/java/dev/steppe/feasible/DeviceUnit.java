@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unit of device attributes ({@code engine/docs/reference/feasibility.md#devices}). Only values of the same quantity can be
- * compared.
+ * A unit of device attributes ({@code engine/docs/reference/feasibility.md#devices}). Only values of the same quantity
+ * can be compared.
  *
  * @param measures the quantity
  * @param factor its size in the smallest unit of that quantity

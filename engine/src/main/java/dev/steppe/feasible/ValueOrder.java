@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order of texts in conditions ({@code engine/docs/jobs/constraints.md#operators}): as 64-bit integers if both are, else
- * as floating-point numbers if both are, else byte by byte.
+ * The order of texts in conditions ({@code engine/docs/jobs/constraints.md#operators}): as 64-bit integers if both are,
+ * else as floating-point numbers if both are, else byte by byte.
  */
 final class ValueOrder {
 

@@ -14,8 +14,8 @@ import dev.steppe.state.StateReads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a region accepts a valid job, however it arrives ({@code engine/docs/jobs/jobs.md#admission}). Apply and
- * dry runs call the same check. Stateless, any thread.
+ * Decides whether a region accepts a valid job, however it arrives ({@code engine/docs/jobs/jobs.md#admission}). Apply
+ * and dry runs call the same check. Stateless, any thread.
  */
 public final class Admission {
     private static final String HOST_MODE = "host";

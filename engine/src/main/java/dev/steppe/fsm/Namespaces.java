@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which namespaces exist, and what keeps one from being deleted ({@code engine/docs/jobs/jobs.md#namespaces}). Stateless,
- * any thread.
+ * Which namespaces exist, and what keeps one from being deleted ({@code engine/docs/jobs/jobs.md#namespaces}).
+ * Stateless, any thread.
  */
 public final class Namespaces {
     /** Built once, as every submission reads them. */

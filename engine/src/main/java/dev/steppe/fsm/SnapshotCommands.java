@@ -20,8 +20,8 @@ import java.util.Locale;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Replaces the state by an operator's snapshot ({@code engine/docs/internals/snapshots.md}). Its image arrives in chunks, which
- * wait in the key-value table, so that a server that restarts or joins meanwhile has them too.
+ * Replaces the state by an operator's snapshot ({@code engine/docs/internals/snapshots.md}). Its image arrives in
+ * chunks, which wait in the key-value table, so that a server that restarts or joins meanwhile has them too.
  */
 final class SnapshotCommands {
     private static final String CHUNKS = "snapshot-upload/";

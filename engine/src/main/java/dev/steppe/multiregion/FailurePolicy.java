@@ -3,8 +3,8 @@ package dev.steppe.multiregion;
 import dev.steppe.model.job.OnFailure;
 
 /**
- * Which regions fail together with a failed one; see {@code engine/docs/jobs/rollouts.md}, Failure policies. Positions count
- * from 0 in list order.
+ * Which regions fail together with a failed one; see {@code engine/docs/jobs/rollouts.md}, Failure policies. Positions
+ * count from 0 in list order.
  */
 final class FailurePolicy {
     private FailurePolicy() {}

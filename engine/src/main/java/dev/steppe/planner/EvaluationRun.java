@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The processing of one leased evaluation: plan, submit, and plan again on a newer view if parts of the plan were
- * refused; see {@code engine/docs/reference/evaluations.md}, Lost races. Owned by the planner agent that has the lease; used
- * once.
+ * refused; see {@code engine/docs/reference/evaluations.md}, Lost races. Owned by the planner agent that has the lease;
+ * used once.
  *
  * <p>A state machine without side effects: the agent passes in views and the outcomes of plans, and executes the
  * returned {@link Step}. The run ends with {@link Step.Conclude}, as FAILED after too many consecutive attempts of

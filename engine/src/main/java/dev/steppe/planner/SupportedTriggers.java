@@ -6,7 +6,9 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The evaluation triggers that each type of job supports; see {@code engine/docs/reference/evaluations.md}, Triggers. */
+/**
+ * The evaluation triggers that each type of job supports; see {@code engine/docs/reference/evaluations.md}, Triggers.
+ */
 final class SupportedTriggers {
     private static final Set<Trigger> OF_SYSTEM = EnumSet.of(
             Trigger.JOB_REGISTER,

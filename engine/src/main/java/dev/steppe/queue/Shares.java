@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Dominant-resource fairness between namespaces ({@code engine/docs/jobs/queue.md#shares}). Exists only while a namespace
- * has a weight and jobs wait. Owned by {@link JobQueue}.
+ * Dominant-resource fairness between namespaces ({@code engine/docs/jobs/queue.md#shares}). Exists only while a
+ * namespace has a weight and jobs wait. Owned by {@link JobQueue}.
  */
 final class Shares {
     /** Shares are integers; this many are the whole fleet, for a namespace of weight 1. */

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds nodes for the allocations of one group without scanning the fleet. Applies if the score of a node depends only
- * on its class, its fullness and its allocations of the same group; see {@code engine/docs/reference/scoring.md}, Search.
+ * on its class, its fullness and its allocations of the same group; see {@code engine/docs/reference/scoring.md},
+ * Search.
  *
  * <p>Nodes whose classes score alike form one {@link EquivalentNodes}: the fullest of them is the best until one of
  * them changes. Nodes that already have allocations of the group are taken out of the index and compared with each

@@ -17,7 +17,8 @@ import org.agrona.collections.IntArrayList;
  *
  * <p>There are two ways to search. {@link #select} scans every node: ready, feasible, exact integer fit, best score,
  * lowest ordinal among equals; first the planner's shard, then the whole fleet if nothing in the shard fits. An
- * {@link #index} visits only few nodes. Neither allocates after warm-up. See {@code engine/docs/reference/scoring.md}, Search.
+ * {@link #index} visits only few nodes. Neither allocates after warm-up. See {@code engine/docs/reference/scoring.md},
+ * Search.
  */
 final class NodeSearch {
     /** No node fits. */

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the node where preemption makes an allocation of one group fit; see {@code engine/docs/reference/preemption.md}.
- * Results are cached until the node changes. Owned by the terms of the group.
+ * Selects the node where preemption makes an allocation of one group fit; see
+ * {@code engine/docs/reference/preemption.md}. Results are cached until the node changes. Owned by the terms of the
+ * group.
  *
  * <p>The least loss of the whole fleet decides, then the score of the node. A lower bound of the loss is known for
  * every node; victims are searched only where that bound can still win.

@@ -5,8 +5,8 @@ import dev.steppe.state.proposal.ProposedState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds less important allocations of a node to preempt; see {@code engine/docs/reference/preemption.md}. The loss must depend
- * only on the request, the node and its allocations. {@code needs} are those of the request's group.
+ * Finds less important allocations of a node to preempt; see {@code engine/docs/reference/preemption.md}. The loss must
+ * depend only on the request, the node and its allocations. {@code needs} are those of the request's group.
  */
 public interface VictimSearch {
     /**

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The name ordinals of one group and their number of holders; see {@code engine/docs/internals/reconciliation.md}, Names. A
- * canary may have the same name as the allocation that it will replace.
+ * The name ordinals of one group and their number of holders; see {@code engine/docs/internals/reconciliation.md},
+ * Names. A canary may have the same name as the allocation that it will replace.
  */
 final class AllocationSlots {
     private final int count;

@@ -9,8 +9,8 @@ import dev.steppe.model.placement.History.ServerState;
 import java.util.List;
 
 /**
- * How long an allocation on a disconnected node may still reconnect; see {@code engine/docs/jobs/disconnects.md}, Silence.
- * Computed from the changes of the client status that the servers recorded, oldest first.
+ * How long an allocation on a disconnected node may still reconnect; see {@code engine/docs/jobs/disconnects.md},
+ * Silence. Computed from the changes of the client status that the servers recorded, oldest first.
  */
 public final class DisconnectTimeouts {
     /** The minimum time that a client gets to end its tasks. */

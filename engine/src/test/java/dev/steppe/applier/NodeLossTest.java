@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 
-/** Ten thousand simulated nodes of one region, many of which fall silent together ({@code engine/docs/operate/nodes.md}). */
+/**
+ * Ten thousand simulated nodes of one region, many of which fall silent together
+ * ({@code engine/docs/operate/nodes.md}).
+ */
 final class NodeLossTest {
     private static final int NODES = 10_000;
     private static final long SEED = 16;

@@ -36,8 +36,8 @@ final class AllocationSlotsTest {
     }
 
     /**
-     * See {@code engine/docs/internals/reconciliation.md}, Names: first names of allocations to replace, then free ones, then
-     * names beyond the count.
+     * See {@code engine/docs/internals/reconciliation.md}, Names: first names of allocations to replace, then free
+     * ones, then names beyond the count.
      */
     @Test
     void namesCanariesAfterReplacedAllocations() {

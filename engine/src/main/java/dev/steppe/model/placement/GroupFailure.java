@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why allocations of a group were not placed ({@code engine/docs/reference/feasibility.md#reasons}). Counts cover all ready
- * nodes; each node is counted once, under its first reason.
+ * Why allocations of a group were not placed ({@code engine/docs/reference/feasibility.md#reasons}). Counts cover all
+ * ready nodes; each node is counted once, under its first reason.
  *
  * @param group name of the group
  * @param unplacedCount how many allocations were not placed

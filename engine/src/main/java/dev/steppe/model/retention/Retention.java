@@ -2,8 +2,8 @@ package dev.steppe.model.retention;
 
 /**
  * How long rows are kept after their last change, in milliseconds of log time
- * ({@code engine/docs/operate/garbage-collection.md#what-may-go}). They are collected up to a sixteenth of that plus one
- * interval later: see {@link Past}.
+ * ({@code engine/docs/operate/garbage-collection.md#what-may-go}). They are collected up to a sixteenth of that plus
+ * one interval later: see {@link Past}.
  *
  * @param intervalMs how often the leader looks for old rows; 0 = never
  * @param evaluationMs evaluations and allocations

@@ -3,8 +3,9 @@ package dev.steppe.model.rollout;
 import java.util.Locale;
 
 /**
- * States of a deployment ({@code engine/docs/jobs/rollouts.md#status}). A deployment of one region starts RUNNING and ends
- * SUCCESSFUL, FAILED or CANCELLED; a deployment of a multi-region rollout starts PENDING and passes through BLOCKED.
+ * States of a deployment ({@code engine/docs/jobs/rollouts.md#status}). A deployment of one region starts RUNNING and
+ * ends SUCCESSFUL, FAILED or CANCELLED; a deployment of a multi-region rollout starts PENDING and passes through
+ * BLOCKED.
  */
 public enum DeploymentStatus {
     /** Registered and validated, but not started. */

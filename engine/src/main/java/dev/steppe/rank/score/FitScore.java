@@ -2,8 +2,8 @@ package dev.steppe.rank.score;
 
 /**
  * The bin-pack score in millionths: {@code (20 - (10^freeCpu + 10^freeMemory)) / 18}, where both are the parts of the
- * capacity left over; see {@code engine/docs/reference/scoring.md}, Algorithms. 0 = an empty node, 1,000,000 = a full one.
- * Stateless, any thread.
+ * capacity left over; see {@code engine/docs/reference/scoring.md}, Algorithms. 0 = an empty node, 1,000,000 = a full
+ * one. Stateless, any thread.
  *
  * <p>Powers are interpolated linearly from a table of 4,097 values, built with {@code StrictMath}: identical on every
  * machine, and within one millionth of the formula.

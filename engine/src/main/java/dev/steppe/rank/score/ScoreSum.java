@@ -4,8 +4,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The terms of one node's score and their mean; see {@code engine/docs/reference/scoring.md}, Terms. Reused for one node after
- * another; one owner.
+ * The terms of one node's score and their mean; see {@code engine/docs/reference/scoring.md}, Terms. Reused for one
+ * node after another; one owner.
  */
 public final class ScoreSum {
     private @Nullable SortedMap<String, Integer> names;

@@ -3,8 +3,8 @@ package dev.steppe.rank.score;
 import java.util.List;
 
 /**
- * The term {@code preemption}: higher for less important victims; see {@code engine/docs/reference/scoring.md}, Terms. Stateless,
- * any thread.
+ * The term {@code preemption}: higher for less important victims; see {@code engine/docs/reference/scoring.md}, Terms.
+ * Stateless, any thread.
  */
 public final class VictimTerm {
     private static final double STEEPNESS = 0.0048; // parameters of the logistic curve

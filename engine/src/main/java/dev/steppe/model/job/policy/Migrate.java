@@ -3,7 +3,8 @@ package dev.steppe.model.job.policy;
 import dev.steppe.base.Required;
 
 /**
- * How a group's allocations are migrated from drained nodes ({@code engine/docs/internals/reconciliation.md#migration}).
+ * How a group's allocations are migrated from drained nodes
+ * ({@code engine/docs/internals/reconciliation.md#migration}).
  *
  * @param maxParallel how many may migrate at once
  * @param health what determines that a migrated allocation is healthy
