@@ -60,7 +60,7 @@ final class NodeRulesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("breaches")
+    @MethodSource("violations")
     void namesTheFieldOfTheFirstViolation(Node node, String message) {
         assertTrue(NodeRules.refusal(List.of(node)).startsWith(message), NodeRules.refusal(List.of(node)));
     }
