@@ -95,13 +95,12 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <steppe.lint>-Xlint:all,-processing,-serial,-options</steppe.lint>
-    <!-- -Xplugin takes one argument, hence one line. -->
-    <steppe.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* ${steppe.errorprone.newer}</steppe.errorprone>
     <steppe.errorprone.newer/>
-    <!-- Error Prone takes two minutes for the tests: only the profile checked-tests, and with it CI, turns it on for them. -->
+    <!-- The checks take as long as the tests, so only the profile checks turns them on. javac refuses an empty argument. -->
+    <steppe.errorprone>-XDcompilePolicy=simple</steppe.errorprone>
     <steppe.errorprone.tests>-XDcompilePolicy=simple</steppe.errorprone.tests>
-    <!-- picocli and JMH fill fields that carry their annotations, and JMH calls what carries @Setup before the rest. -->
-    <steppe.nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.steppe -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,org.openjdk.jmh.annotations.Param</steppe.nullaway>
+    <steppe.nullaway/>
+    <steppe.style.phase>none</steppe.style.phase>
 
     <!-- The one list of JVM flags, the same for 17 and 25. The harness jar carries its exports and opens in its manifest. -->
     <steppe.jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Dchronicle.announcer.disable=true -Dchronicle.analytics.disable=true</steppe.jvm.flags>
@@ -702,7 +701,7 @@
           <executions>
             <execution>
               <id>style-of-main</id>
-              <phase>verify</phase>
+              <phase>${steppe.style.phase}</phase>
               <goals>
                 <goal>check</goal>
               </goals>
@@ -717,7 +716,7 @@
             </execution>
             <execution>
               <id>style-of-tests</id>
-              <phase>verify</phase>
+              <phase>${steppe.style.phase}</phase>
               <goals>
                 <goal>check</goal>
               </goals>
@@ -749,7 +748,7 @@
           <executions>
             <execution>
               <id>format</id>
-              <phase>verify</phase>
+              <phase>${steppe.style.phase}</phase>
               <goals>
                 <goal>check</goal>
               </goals>
@@ -979,14 +978,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Pprogram package -pl harness -am: the jars alone. No test is compiled, and no check runs. -->
+      <!-- mvn -Pprogram package -pl harness -am: the jars alone. No test is compiled. -->
       <id>program</id>
       <properties>
-        <steppe.errorprone>-XDcompilePolicy=simple</steppe.errorprone>
-        <steppe.nullaway/>
         <steppe.fixtures.phase>none</steppe.fixtures.phase>
         <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <!-- Unbound, since even a skipped goal needs the jars with the tests of other modules. -->
       <build>
@@ -1026,20 +1022,6 @@
               <executions>
                 <execution>
                   <id>tests</id>
-                  <phase>none</phase>
-                </execution>
-              </executions>
-            </plugin>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-checkstyle-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>style-of-main</id>
-                  <phase>none</phase>
-                </execution>
-                <execution>
-                  <id>style-of-tests</id>
                   <phase>none</phase>
                 </execution>
               </executions>
@@ -1094,9 +1076,14 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Pchecked-tests clean verify: Error Prone also checks the tests. -->
-      <id>checked-tests</id>
+      <!-- mvn -Pchecks clean verify: Error Prone, NullAway, Spotless and Checkstyle, as in CI. -->
+      <id>checks</id>
       <properties>
+        <steppe.style.phase>verify</steppe.style.phase>
+        <!-- -Xplugin takes one argument, hence one line. -->
+        <steppe.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* ${steppe.errorprone.newer}</steppe.errorprone>
+        <!-- picocli and JMH fill fields that carry their annotations, and JMH calls what carries @Setup before the rest. -->
+        <steppe.nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.steppe -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,org.openjdk.jmh.annotations.Param</steppe.nullaway>
         <steppe.errorprone.tests>${steppe.errorprone} -Xep:NullAway:OFF</steppe.errorprone.tests>
       </properties>
     </profile>
