@@ -48,7 +48,7 @@ public final class ControlPlane {
     /** One of three servers with the same state. Each takes every request; here they are in one process. */
     private static Engine open(int id, Path directory) throws Exception {
         int port = Integer.getInteger("port", 4646);
-        var members = Stream.of(1, 2, 3).map(id -> new Member(id, "localhost", port + 2 * id)).toList();
+        var members = Stream.of(1, 2, 3).map(peer -> new Member(peer, "localhost", port + 2 * peer)).toList();
         return Engine.open(EngineConfig.in(directory.resolve("" + id)).withCluster(Cluster.member(id, members)));
     }
 
