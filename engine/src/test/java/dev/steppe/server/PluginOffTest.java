@@ -23,7 +23,7 @@ final class PluginOffTest {
     private static final List<String> SINGLE_REGION =
             List.of("dev.steppe.server.EmbeddedEngineTest", "dev.steppe.server.EmbeddingTest");
 
-    private static final String OF_TWO_REGIONS = "unknownRegionIsRefusedWithASentence";
+    private static final String OF_TWO_REGIONS = "unknownRegionIsRefusedWithAMessage";
 
     @TempDir
     private Path directory;

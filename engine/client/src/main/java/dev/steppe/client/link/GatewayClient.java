@@ -26,9 +26,8 @@ import org.agrona.concurrent.NanoClock;
  * enough to learn where the others are. Owned by the thread that runs it as an agent; only {@link #post} is
  * thread-safe.
  *
- * <p>Every request is answered exactly once. It is sent again until {@code patienceMs} has passed if a server is busy
- * or not the leader. It is answered with {@code Unknown} if its link ended, or if there was no response within that
- * time.
+ * <p>Every request is answered exactly once. It is sent again until {@code timeoutMs} has passed if a server is busy or
+ * not the leader. It is answered with {@code Unknown} if its link ended, or if there was no response within that time.
  */
 public final class GatewayClient implements WakeableAgent, ServerRequests {
     private static final int DRAIN_MAX = 1_024;
