@@ -22,6 +22,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 model.job.need   | DETERMINISTIC | model.condition
                 model.job.policy | DETERMINISTIC |
                 model.time       | DETERMINISTIC |
+                model.acl        | DETERMINISTIC | pattern
                 deadline         | DETERMINISTIC |
                 model.timetable  | DETERMINISTIC |
                 model.job        | DETERMINISTIC | pattern model.condition model.job.need model.job.policy model.timetable
@@ -50,7 +51,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state verify
                 archive          | IO            | codec fsm model.placement model.retention raft.api.machine runtime
                 gateway          | DETERMINISTIC | model.* codec command transport
-                access           | AGENT         | model.* command fsm gateway state
+                access           | AGENT         | model.* command fsm gateway keyvalue state
                 rank.score       | DETERMINISTIC | model.* capacity state state.table
                 rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
                 rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table

@@ -56,6 +56,7 @@ public final class Authorizer {
         String name = request.getClass().getSimpleName();
         return switch (principal.kind()) {
             case NODE -> Refusal.of(RefusalCode.FORBIDDEN_TO_NODES, name);
+            case TOKEN -> Refusal.of(RefusalCode.PERMISSION_DENIED);
             case OTHER_REGION -> Refusal.of(RefusalCode.FORBIDDEN_TO_REGIONS);
             case CLIENT, SERVER, OPERATOR ->
                 Refusal.of(

@@ -1,6 +1,7 @@
 package dev.steppe.access;
 
 import dev.steppe.command.Role;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.node.Node;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,8 +10,9 @@ import java.util.TreeMap;
  * The sender of a request, as its entrance has identified it.
  *
  * @param clientId the number in the certificate of a client; 0 for all others, and where there are no certificates
+ * @param rights those of its token; {@link Rights#UNKNOWN} for all kinds but {@link Kind#TOKEN}
  */
-public record Principal(Kind kind, long clientId) {
+public record Principal(Kind kind, long clientId, Rights rights) {
     /** This process, or another server of the region. */
     public static final Principal SERVER = new Principal(Kind.SERVER, 0);
 
@@ -31,7 +33,19 @@ public record Principal(Kind kind, long clientId) {
         /** A client of embedded servers, or of an agent without certificates. */
         CLIENT,
         /** The holder of a client certificate at an agent. */
-        NODE
+        NODE,
+        /** Whoever has sent the secret of a token, or none, while ACLs are on. */
+        TOKEN
+    }
+
+    /** A sender without a token. */
+    public Principal(Kind kind, long clientId) {
+        this(kind, clientId, Rights.UNKNOWN);
+    }
+
+    /** A sender that may do what {@code rights} allow, and nothing else. */
+    public static Principal token(Rights rights) {
+        return new Principal(Kind.TOKEN, 0, rights);
     }
 
     /** A client that owns jobs and speaks for nodes: its own, and those that name no client. */
@@ -61,6 +75,7 @@ public record Principal(Kind kind, long clientId) {
             case OTHER_REGION -> role == Role.REGION;
             case CLIENT -> role == Role.NODE || role == Role.JOB_OWNER;
             case NODE -> role == Role.NODE;
+            case TOKEN -> rights.isManagement() && OPERATOR.has(role);
         };
     }
 }

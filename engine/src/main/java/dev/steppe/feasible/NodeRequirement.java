@@ -4,6 +4,7 @@ import dev.steppe.base.InvariantBroken;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.pattern.Glob;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;

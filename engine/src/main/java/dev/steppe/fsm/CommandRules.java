@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.feasible.SubmissionRules;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
@@ -94,6 +95,10 @@ public final class CommandRules {
     }
 
     static @Nullable Refusal keyValues(WriteKeyValues command, ValidationContext context) {
+        if (!context.view().follows(ApplyRule.KEEPS_ACLS)
+                && command.writes().stream().anyMatch(AclRows::isChangedBy)) {
+            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "use ACLs");
+        }
         Refusal refusal = rows("keys", command.writes().size());
         return refusal != null ? refusal : violated(RefusalCode.KEY_INVALID, command.refusal());
     }

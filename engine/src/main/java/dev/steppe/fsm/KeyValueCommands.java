@@ -63,11 +63,16 @@ final class KeyValueCommands {
                 return entry.refused(refusal);
             }
         }
-        return null;
+        Refusal refusal =
+                entry.state().follows(ApplyRule.KEEPS_ACLS) ? AclRows.check(entry.state(), command.writes()) : null;
+        return refusal == null ? null : entry.refused(refusal);
     }
 
     private static void store(EntryTx entry, Command.WriteKeyValues command) {
         for (Write write : command.writes()) {
+            if (AclRows.isChangedBy(write) && entry.state().follows(ApplyRule.KEEPS_ACLS)) {
+                AclRows.derive(entry.state(), write, entry.index());
+            }
             if (write.kind() == Kind.PUT) {
                 entry.state().putKeyValue(write.key(), write.value(), entry.index());
             } else if (write.kind() == Kind.DELETE) {

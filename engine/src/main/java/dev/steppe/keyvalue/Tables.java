@@ -57,7 +57,14 @@ public final class Tables {
             Quota.TABLE,
             Quota.ASSIGNMENTS,
             SERVER_ADDRESSES,
-            TASK_STATES);
+            TASK_STATES,
+            AclTables.POLICIES,
+            AclTables.ROLES,
+            AclTables.TOKENS,
+            AclTables.ACCESSORS,
+            AclTables.ONE_TIME_TOKENS,
+            AclTables.BOOTSTRAP,
+            AclTables.ENABLED);
 
     private Tables() {}
 

@@ -2,6 +2,7 @@ package dev.steppe.feasible;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.pattern.Glob;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import net.jqwik.api.ForAll;

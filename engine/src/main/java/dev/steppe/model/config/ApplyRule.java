@@ -189,7 +189,10 @@ public enum ApplyRule {
     PENDING_REPORTS_RECONNECT(2),
 
     /** One entry may start several children that have names. Before, each has an entry of its own. */
-    DISPATCHES_SHARE_ENTRIES(2);
+    DISPATCHES_SHARE_ENTRIES(2),
+
+    /** Apply checks the rows of policies, roles and tokens, and indexes tokens. Before, such rows have no effect. */
+    KEEPS_ACLS(2);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 2;

@@ -254,6 +254,10 @@ public enum RefusalCode {
             "quota \"{quota}\" is used by these namespaces: {namespaces}; give them another quota or none first"),
     NAMESPACE_QUOTA_MISSING(Category.INVALID_REQUEST, "namespace \"{namespace}\" using non-existent quota \"{quota}\""),
 
+    // ACLs
+    PERMISSION_DENIED(Category.FORBIDDEN, "Permission denied"),
+    ACL_INVALID(Category.INVALID_REQUEST, "{violation}"),
+
     // Key-values
     KEY_INVALID(Category.INVALID_REQUEST, "{violation}");
 

@@ -37,12 +37,13 @@ public record AgentConfig(
         @Nullable Client client,
         TlsConfig.@Nullable Pem tls,
         Limits limits,
+        AclConfig acl,
         System.Logger.Level logLevel) {
 
     /** The same with another log level. */
     public AgentConfig with(System.Logger.Level newLevel) {
         return new AgentConfig(
-                region, datacenter, name, directory, http, advertisedHttp, server, client, tls, limits, newLevel);
+                region, datacenter, name, directory, http, advertisedHttp, server, client, tls, limits, acl, newLevel);
     }
 
     /**

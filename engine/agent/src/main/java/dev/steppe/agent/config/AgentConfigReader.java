@@ -145,6 +145,7 @@ public final class AgentConfigReader {
             sources.breach("the agent is neither a server nor a client: set server.enabled or client.enabled");
         }
         Limits limits = limits(root.section("limits"));
+        AclConfig acl = AclConfig.read(root.section("acl"));
         System.Logger.Level logLevel = logLevel();
         for (String service : List.of("rpc", "serf")) {
             root.section("advertise")
@@ -164,6 +165,7 @@ public final class AgentConfigReader {
                         client,
                         tls,
                         limits,
+                        acl,
                         logLevel)
                 : null;
     }

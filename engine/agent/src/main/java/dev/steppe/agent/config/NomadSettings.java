@@ -25,12 +25,8 @@ final class NomadSettings {
     /** A setting that is refused if it is true; otherwise its block is judged as any other. */
     private record Protection(String path, String advice) {}
 
-    private static final List<Protection> PROTECTIONS = List.of(
-            new Protection(
-                    "acl.enabled",
-                    "Steppe has no tokens, and every certificate of an operator has all rights. Restrict who has one,"
-                            + " and remove the acl block"),
-            new Protection("audit.enabled", "Steppe writes no audit log. Remove the audit block"));
+    private static final List<Protection> PROTECTIONS =
+            List.of(new Protection("audit.enabled", "Steppe writes no audit log. Remove the audit block"));
 
     private static final List<Ignored> IGNORED = List.of(
             new Ignored("", "disable_update_check disable_anonymous_signature", "Steppe never looks for updates"),
@@ -85,11 +81,6 @@ final class NomadSettings {
                     FIXED));
 
     private static final List<IgnoredBlock> IGNORED_BLOCKS = List.of(
-            new IgnoredBlock(
-                    "acl",
-                    "enabled token_ttl policy_ttl role_ttl replication_token token_min_expiration_ttl"
-                            + " token_max_expiration_ttl",
-                    "Steppe has no tokens"),
             new IgnoredBlock("audit", "enabled sink filter", "Steppe writes no audit log"),
             new IgnoredBlock(
                     "autopilot",

@@ -52,7 +52,7 @@ final class NomadConfigTest {
                 disable_update_check = true
                 consul { address = "127.0.0.1:8500" }
                 consul { name = "other" }
-                acl { enabled = false }
+                acl { token_ttl = "30s" }
                 server { encrypt = "secret" }
                 plugin "exec" { config { no_pivot_root = true } }
                 plugin "nomad-device-nvidia" { config { enabled = true } }
@@ -66,7 +66,7 @@ final class NomadConfigTest {
                         "a.hcl:10: plugin.nomad-device-nvidia",
                         "a.hcl:4: disable_update_check",
                         "a.hcl:5: consul",
-                        "a.hcl:7: acl",
+                        "a.hcl:7: acl.token_ttl",
                         "a.hcl:8: server.encrypt",
                         "a.hcl:9: plugin.exec.config has no_pivot_root, which"),
                 places);
@@ -84,7 +84,8 @@ final class NomadConfigTest {
 
     @Test
     void refusesProtectionsThatWouldBeMissing() {
-        assertRefused("acl.enabled is true, but Steppe has no tokens", BOTH + "acl { enabled = true }");
+        assertRefused(
+                "acl.token_min_expiration_ttl must not be above", BOTH + "acl { token_min_expiration_ttl = \"25h\" }");
         assertRefused("keyring.awskms cannot be honoured", BOTH + "keyring \"awskms\" { region = \"r\" }");
         assertRefused("tls.rpc is true, but tls needs ca_file", BOTH + "tls { rpc = true }");
         assertRefused("has user.denylist", BOTH + "client { options = { \"user.denylist\" = \"root,admin\" } }");

@@ -1,14 +1,14 @@
-package dev.steppe.feasible;
+package dev.steppe.pattern;
 
 /** Patterns in which {@code *} matches any text, including none; every other character matches itself. */
-final class Glob {
+public final class Glob {
     private Glob() {}
 
     /**
      * Whether all of {@code text} matches. Time is at most the product of both lengths. After a mismatch only the last
      * star is extended by one character, which is sufficient because earlier stars matched as little as possible.
      */
-    static boolean matches(String pattern, String text) {
+    public static boolean matches(String pattern, String text) {
         int at = 0;
         int star = -1;
         int starAt = 0;

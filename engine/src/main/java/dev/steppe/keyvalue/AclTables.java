@@ -1,0 +1,199 @@
+package dev.steppe.keyvalue;
+
+import dev.steppe.model.acl.AclPolicy;
+import dev.steppe.model.acl.AclRole;
+import dev.steppe.model.acl.AclRule;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Capability.Scope;
+import dev.steppe.model.acl.OneTimeToken;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.state.StateReads;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The tables of access control, and the rights that follow from their rows. Stateless, any thread. */
+public final class AclTables {
+    /** What the keys of all these tables begin with. */
+    public static final String PREFIX = "acl/";
+
+    /** By name. */
+    public static final KeyValueTable<String, AclPolicy> POLICIES =
+            table("policy/", KeyCodec.NAME, RowCodec.json(1, AclTables::fields, AclTables::policy));
+
+    /** By ID. */
+    public static final KeyValueTable<String, AclRole> ROLES =
+            table("role/", KeyCodec.NAME, RowCodec.json(1, AclTables::fields, AclTables::role));
+
+    /** By accessor. */
+    public static final KeyValueTable<String, AclToken> TOKENS =
+            table("token/", KeyCodec.NAME, RowCodec.json(1, AclTables::fields, AclTables::token));
+
+    /** The accessor of each token, by the hash of its secret. Only apply writes it, together with the token. */
+    public static final KeyValueTable<String, String> ACCESSORS = table("accessor/", KeyCodec.NAME, RowCodec.TEXT);
+
+    /** By the hash of the one-time secret. */
+    public static final KeyValueTable<String, OneTimeToken> ONE_TIME_TOKENS =
+            table("one-time/", KeyCodec.NAME, RowCodec.json(1, AclTables::fields, AclTables::oneTimeToken));
+
+    /** One row with the accessor of the latest bootstrap token. Its modify index is the reset index. */
+    public static final KeyValueTable<String, String> BOOTSTRAP = table("bootstrap", KeyCodec.SINGLE, RowCodec.TEXT);
+
+    /** One row without a value: the region uses ACLs. Only apply writes it, with every other key of {@link #PREFIX}. */
+    public static final KeyValueTable<String, Opaque> ENABLED = table("enabled", KeyCodec.SINGLE, RowCodec.BYTES);
+
+    /** Built once, as every request reads it. */
+    private static final String ENABLED_KEY = ENABLED.storedKey("");
+
+    private AclTables() {}
+
+    /** The row of {@link #ENABLED}, which every change of these tables replaces; null if the region has no ACLs. */
+    public static @Nullable KeyValue marker(StateReads state) {
+        return state.follows(ApplyRule.KEEPS_ACLS) ? state.keyValue(ENABLED_KEY) : null;
+    }
+
+    /** The rights of the secret that has this hash, regardless of expiry: see {@link Rights#at}. */
+    public static Rights rightsOfHash(StateReads state, String secretHash) {
+        String accessorId = ACCESSORS.valueOr(state, secretHash, "");
+        Rights rights = rightsOfAccessor(state, accessorId);
+        AclToken token = rights.token();
+        return token != null && token.secretHash().equals(secretHash) ? rights : Rights.UNKNOWN;
+    }
+
+    /** The rights of a token, regardless of expiry. An unreadable row may have denied something, so it leaves none. */
+    public static Rights rightsOfAccessor(StateReads state, String accessorId) {
+        try {
+            KeyValue row = marker(state) == null ? null : TOKENS.stored(state, accessorId);
+            if (row == null) {
+                return Rights.UNKNOWN;
+            }
+            AclToken token = TOKENS.decode(row);
+            SortedSet<String> names = new TreeSet<>(token.spec().policies());
+            existing(ROLES, state, token.spec().roleIds()).forEach(role -> names.addAll(role.policies()));
+            return Rights.of(token, existing(POLICIES, state, names));
+        } catch (UnreadableRow unreadable) {
+            return Rights.UNKNOWN;
+        }
+    }
+
+    /** The rights of a request without a secret. */
+    public static Rights anonymousRights(StateReads state) {
+        try {
+            return Rights.anonymous(
+                    marker(state) == null ? List.of() : existing(POLICIES, state, List.of(AclPolicy.ANONYMOUS)));
+        } catch (UnreadableRow unreadable) {
+            return Rights.anonymous(List.of());
+        }
+    }
+
+    /** The values of those {@code keys} that have a row; throws {@link UnreadableRow}. */
+    public static <V> List<V> existing(KeyValueTable<String, V> table, StateReads state, Collection<String> keys) {
+        List<V> values = new ArrayList<>();
+        for (String key : keys) {
+            KeyValue row = table.stored(state, key);
+            if (row != null) {
+                values.add(table.decode(row));
+            }
+        }
+        return values;
+    }
+
+    private static <V> KeyValueTable<String, V> table(String name, KeyCodec<String> keys, RowCodec<V> values) {
+        return new KeyValueTable<>(PREFIX + name, keys, values, KeyValueTable.Owner.none());
+    }
+
+    private static JsonFields fields(AclPolicy policy) {
+        return new JsonFields()
+                .put("Name", policy.name())
+                .put("Description", policy.description())
+                .put("Source", policy.source())
+                .putObjects(
+                        "Rules", policy.rules().stream().map(AclTables::fields).toList());
+    }
+
+    private static AclPolicy policy(JsonFields fields) {
+        return new AclPolicy(
+                fields.text("Name"),
+                fields.text("Description"),
+                fields.text("Source"),
+                fields.objects("Rules").stream().map(AclTables::rule).toList());
+    }
+
+    private static JsonFields fields(AclRule rule) {
+        return new JsonFields()
+                .put("Scope", rule.scope().word())
+                .put("Label", rule.label())
+                .put("Path", rule.path())
+                .put("Level", rule.level())
+                .putUnlessEmpty("Capabilities", rule.capabilities());
+    }
+
+    private static AclRule rule(JsonFields fields) {
+        return new AclRule(
+                Scope.valueOf(fields.text("Scope").toUpperCase(Locale.ROOT)),
+                fields.text("Label"),
+                fields.text("Path"),
+                fields.text("Level"),
+                fields.texts("Capabilities"));
+    }
+
+    private static JsonFields fields(AclRole role) {
+        return new JsonFields()
+                .put("ID", role.id())
+                .put("Name", role.name())
+                .put("Description", role.description())
+                .putUnlessEmpty("Policies", role.policies());
+    }
+
+    private static AclRole role(JsonFields fields) {
+        return new AclRole(
+                fields.text("ID"), fields.text("Name"), fields.text("Description"), fields.texts("Policies"));
+    }
+
+    private static JsonFields fields(AclToken token) {
+        return new JsonFields()
+                .put("AccessorID", token.accessorId())
+                .put("SecretHash", token.secretHash())
+                .put("Name", token.spec().name())
+                .put("Management", token.spec().isManagement())
+                .put("Global", token.spec().isGlobal())
+                .putUnlessEmpty("Policies", token.spec().policies())
+                .putUnlessEmpty("RoleIDs", token.spec().roleIds())
+                .put("CreateTimeMs", token.createTimeMs())
+                .put("ExpirationTimeMs", token.expirationTimeMs());
+    }
+
+    private static AclToken token(JsonFields fields) {
+        AclToken.Spec spec = new AclToken.Spec(
+                fields.text("Name"),
+                fields.flag("Management"),
+                fields.flag("Global"),
+                fields.texts("Policies"),
+                fields.texts("RoleIDs"));
+        return new AclToken(
+                fields.text("AccessorID"),
+                fields.text("SecretHash"),
+                spec,
+                fields.number("CreateTimeMs"),
+                fields.number("ExpirationTimeMs"));
+    }
+
+    private static JsonFields fields(OneTimeToken token) {
+        return new JsonFields()
+                .put("AccessorID", token.accessorId())
+                .put("SealedSecret", token.sealedSecret())
+                .put("ExpirationTimeMs", token.expirationTimeMs());
+    }
+
+    private static OneTimeToken oneTimeToken(JsonFields fields) {
+        return new OneTimeToken(
+                fields.text("AccessorID"), fields.text("SealedSecret"), fields.number("ExpirationTimeMs"));
+    }
+}

@@ -1,0 +1,36 @@
+package dev.steppe.model.acl;
+
+import dev.steppe.base.Required;
+import java.util.List;
+
+/**
+ * A named set of rules.
+ *
+ * @param source the HCL or JSON that the rules were parsed from, for people only; may be empty
+ */
+public record AclPolicy(String name, String description, String source, List<AclRule> rules) {
+    /** The name of the policy that requests without a token have. */
+    public static final String ANONYMOUS = "anonymous";
+
+    /** Refuses null, and takes a copy. */
+    public AclPolicy {
+        Required.value("AclPolicy.name", name);
+        Required.value("AclPolicy.description", description);
+        Required.value("AclPolicy.source", source);
+        rules = Required.list("AclPolicy.rules", rules);
+    }
+
+    /** A policy without description and source. */
+    public static AclPolicy of(String name, AclRule... rules) {
+        return new AclPolicy(name, "", "", List.of(rules));
+    }
+
+    /** The first rule that the policy breaks; empty if none. */
+    public String violation() {
+        String violation = AclNames.violation(name, description);
+        for (int i = 0; i < rules.size() && violation.isEmpty(); i++) {
+            violation = rules.get(i).violation();
+        }
+        return violation;
+    }
+}
