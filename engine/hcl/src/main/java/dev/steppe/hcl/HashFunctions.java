@@ -1,5 +1,8 @@
 package dev.steppe.hcl;
 
+import at.favre.lib.crypto.bcrypt.BCrypt;
+import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import dev.steppe.der.Der;
 import dev.steppe.hcl.HclValue.Text;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +10,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
-import java.security.SecureRandom;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -38,13 +40,7 @@ final class HashFunctions {
         functions.add("sha512", 1, 1, args -> digest(args, "SHA-512"));
         functions.add("uuidv4", 0, 0, args -> new Text(UUID.randomUUID().toString()));
         functions.add("uuidv5", 2, 2, HashFunctions::named);
-        functions.add("bcrypt", 1, 2, args -> {
-            byte[] salt = new byte[Bcrypt.SALT_BYTES];
-            new SecureRandom().nextBytes(salt);
-            int cost = args.count() == 1 ? BCRYPT_COST_DEFAULT : args.whole(1, Bcrypt.COST_MIN, BCRYPT_COST_MAX);
-            args.budget().spend(1L << (cost + 9));
-            return new Text(Bcrypt.hash(args.text(0), cost, salt));
-        });
+        functions.add("bcrypt", 1, 2, HashFunctions::bcrypt);
         functions.add("rsadecrypt", 2, 2, HashFunctions::decrypted);
     }
 
@@ -96,26 +92,21 @@ final class HashFunctions {
         }
     }
 
+    /** Only the first 72 bytes of a password count; by default the library would reject a longer password. */
+    private static HclValue bcrypt(Arguments arguments) throws HclFault {
+        int cost = arguments.count() == 1 ? BCRYPT_COST_DEFAULT : arguments.whole(1, BCrypt.MIN_COST, BCRYPT_COST_MAX);
+        arguments.budget().spend(1L << (cost + 9));
+        byte[] hash = BCrypt.with(LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
+                .hash(cost, arguments.text(0).getBytes(StandardCharsets.UTF_8));
+        return new Text(new String(hash, StandardCharsets.US_ASCII));
+    }
+
     private static PrivateKey key(String pem) throws GeneralSecurityException {
         boolean isWrapped = pem.contains("BEGIN PRIVATE KEY");
         StringBuilder digits = new StringBuilder();
         pem.lines().filter(line -> !line.contains("-----")).forEach(digits::append);
         byte[] key = Base64.getMimeDecoder().decode(digits.toString());
-        byte[] wrapped = isWrapped ? key : element(0x30, OF_RSA, element(0x04, key));
+        byte[] wrapped = isWrapped ? key : Der.sequence(OF_RSA, Der.value(Der.BYTES, key));
         return KeyFactory.getInstance("RSA").generatePrivate(new PKCS8EncodedKeySpec(wrapped));
-    }
-
-    /** An element in DER with a length in two bytes. */
-    private static byte[] element(int tag, byte[]... parts) {
-        int length = 0;
-        for (byte[] part : parts) {
-            length += part.length;
-        }
-        ByteBuffer element =
-                ByteBuffer.allocate(length + 4).put((byte) tag).put((byte) 0x82).putShort((short) length);
-        for (byte[] part : parts) {
-            element.put(part);
-        }
-        return element.array();
     }
 }

@@ -1,5 +1,8 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -16,6 +19,7 @@ import dev.steppe.agent.http.HttpServer.Answer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Answers;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.state.Region;
@@ -48,8 +52,6 @@ import org.jspecify.annotations.Nullable;
 final class EventStreams {
     private static final int VIEWS_MAX = 256;
     private static final int STREAMS_MAX = 1_000;
-    private static final int BAD_REQUEST = 400;
-    private static final int UNAVAILABLE = 503;
     private static final long HEARTBEAT_SECONDS = 10;
     private static final Content HEARTBEAT = Content.of("{}\n");
     private static final Set<String> TOPICS = Set.of("*", "Job", "Evaluation", "Allocation", "Deployment", "Node");
@@ -206,7 +208,7 @@ final class EventStreams {
         for (long id : journal.evaluations()) {
             Evaluation row = view.evaluation(id);
             if (row != null && row.modifyIndex() > since) {
-                ObjectNode json = new EvaluationWriter(rows).evaluation(row);
+                ObjectNode json = (ObjectNode) ApiJson.tree(new EvaluationWriter(rows).evaluation(row));
                 events.add(ofJob(row.modifyIndex(), "Evaluation", "EvaluationUpdated", row.job(), json));
             }
         }

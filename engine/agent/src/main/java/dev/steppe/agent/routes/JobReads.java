@@ -1,5 +1,7 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -43,8 +45,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes that read jobs. */
 final class JobReads {
-    private static final int BAD_REQUEST = 400;
-
     private JobReads() {}
 
     static List<Route> routes() {
@@ -231,12 +231,7 @@ final class JobReads {
 
     /** Rows of the job that the path names, newest first; an unknown job has none. */
     private static <T> Found rows(
-            Call call,
-            RegionState state,
-            Table table,
-            List<T> rows,
-            ToLongFunction<T> index,
-            Function<T, JsonNode> write) {
+            Call call, RegionState state, Table table, List<T> rows, ToLongFunction<T> index, Function<T, ?> write) {
         if (rows.isEmpty()) {
             return Found.of(state, JsonNodeFactory.instance::arrayNode, table);
         }
@@ -261,7 +256,7 @@ final class JobReads {
     private static Found evaluations(Call call, RegionState state) {
         EvaluationWriter writer = new EvaluationWriter(state.rows());
         List<Evaluation> rows = state.view().evaluationsOfJob(call.job());
-        return rows(call, state, Table.EVALUATIONS, rows, Evaluation::modifyIndex, writer::withPlace);
+        return rows(call, state, Table.EVALUATIONS, rows, Evaluation::modifyIndex, row -> writer.withPlace(row, false));
     }
 
     private static Found deployments(Call call, RegionState state) {

@@ -1,5 +1,7 @@
 package dev.steppe.agent.routing;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -17,8 +19,6 @@ public final class JsonList {
     /** A worker holds the text three times while it builds the response. */
     static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
-    private static final int BAD_REQUEST = 400;
-
     private final ArrayNode rows = JsonNodeFactory.instance.arrayNode();
     private final boolean isPretty;
     private final long maxBytes;
@@ -30,7 +30,7 @@ public final class JsonList {
     }
 
     /** The rows of a route that has no pages; refuses them if they do not fit. */
-    public static JsonNode of(Stream<? extends JsonNode> rows, Query query) {
+    public static JsonNode of(Stream<?> rows, Query query) {
         JsonList list = new JsonList(query, MAX_BYTES);
         rows.forEachOrdered(row -> {
             if (!list.offer(row)) {
@@ -41,7 +41,7 @@ public final class JsonList {
     }
 
     /** Adds the row unless the list is full; the first one always fits. */
-    boolean offer(JsonNode row) {
+    boolean offer(Object row) {
         byte[] text = Answers.jsonBytes(row, isPretty);
         if (!rows.isEmpty() && bytes + text.length > maxBytes) {
             return false;
