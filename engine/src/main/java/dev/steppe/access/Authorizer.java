@@ -6,6 +6,7 @@ import dev.steppe.fsm.CommandTable;
 import dev.steppe.fsm.CommandType;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who may do what. A request is allowed if its sender has the role for which it is listed; in the role
- * {@link Role#NODE} only as far as it concerns the sender's own nodes. Owned by one thread.
+ * {@link Role#NODE} only as far as it concerns the sender's own nodes. A client token has no role, and needs what the
+ * row of the request grants. Where ACLs are on, the certificate of a client no longer owns jobs. Owned by one thread.
  */
 public final class Authorizer {
     /** The clients that were logged for using a node without an owner. */
@@ -27,7 +29,13 @@ public final class Authorizer {
             return authorize(principal, propose.command(), view);
         }
         RequestTable.Row<?> row = RequestTable.of(request.getClass());
-        if (row != null && isUnrestricted(principal, row.role())) {
+        if (row != null && principal.kind() == Principal.Kind.TOKEN) {
+            // A local management token, too, may not submit a job of several regions.
+            boolean isAllowed = row.isGranted(request, principal.rights(), view)
+                    || (principal.has(row.role()) && !(request instanceof GatewayMessage.Submit));
+            return isAllowed ? null : forbidden(principal, request);
+        }
+        if (row != null && isUnrestricted(principal, row.role(), view)) {
             return null;
         }
         return row != null && principal.has(Role.NODE)
@@ -38,12 +46,20 @@ public final class Authorizer {
     /** Why {@code principal} may not propose {@code command}; null if it may. */
     public @Nullable Refusal authorize(Principal principal, Command command, StateView view) {
         CommandType<?> row = CommandTable.of(command);
-        if (isUnrestricted(principal, row.role())) {
+        if (isUnrestricted(principal, row.role(), view)) {
             return null;
+        }
+        if (principal.kind() == Principal.Kind.TOKEN) {
+            return row.isGranted(command, principal.rights(), view) ? null : forbidden(principal, command);
         }
         return principal.has(Role.NODE)
                 ? row.checkNodeScope(command, new ClientScope(principal, command, view, warnedClientIds))
                 : forbidden(principal, command);
+    }
+
+    private static boolean isUnrestricted(Principal principal, Role role, StateView view) {
+        return isUnrestricted(principal, role)
+                && (principal.kind() != Principal.Kind.CLIENT || role == Role.NODE || AclTables.marker(view) == null);
     }
 
     /** Whether {@code principal} may do everything that is listed for {@code role}, whichever nodes it concerns. */

@@ -1,9 +1,15 @@
 package dev.steppe.access;
 
 import dev.steppe.command.Role;
+import dev.steppe.fsm.CommandType.Grant;
+import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.state.StateView;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +22,16 @@ final class RequestTable {
         Refusal check(A request, ClientScope scope);
     }
 
-    /** A type of request, its role, and what the client of a node may do with it. */
-    record Row<A extends Ask>(Class<A> type, Role role, ScopeCheck<A> scopeCheck) {
+    /** A type of request, its role, and what the client of a node and a client token may do with it. */
+    record Row<A extends Ask>(Class<A> type, Role role, ScopeCheck<A> scopeCheck, Grant<A> grant) {
+        Row<A> grantedBy(Grant<A> check) {
+            return new Row<>(type, role, scopeCheck, check);
+        }
+
+        boolean isGranted(Ask request, Rights rights, StateView view) {
+            return grant.isGranted(type.cast(request), rights, view);
+        }
+
         @Nullable
         Refusal checkNodeScope(Ask request, ClientScope scope) {
             return scopeCheck.check(type.cast(request), scope);
@@ -37,10 +51,14 @@ final class RequestTable {
             ofNode(GatewayMessage.ReadPredecessors.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadSpec.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadVariables.class, (read, scope) -> scope.checkSecrets(read.allocation())),
-            row(GatewayMessage.Submit.class, Role.JOB_OWNER),
+            row(GatewayMessage.Submit.class, Role.JOB_OWNER)
+                    .grantedBy((submit, rights, view) -> TokenRules.maySubmit(rights, submit.job())),
             row(GatewayMessage.SubmitRollout.class, Role.JOB_OWNER),
             row(GatewayMessage.CommandRollout.class, Role.JOB_OWNER),
-            row(GatewayMessage.Steer.class, Role.JOB_OWNER),
+            row(GatewayMessage.Steer.class, Role.JOB_OWNER)
+                    .grantedBy((steer, rights, view) -> rights.allows(
+                            steer.verb() == RolloutVerb.FAIL ? Capability.FAIL_DEPLOYMENT : Capability.SUBMIT_JOB,
+                            steer.job().namespace())),
             row(GatewayMessage.Read.class, Role.OPERATOR),
             row(GatewayMessage.Collect.class, Role.OPERATOR),
             row(GatewayMessage.DeleteEvaluations.class, Role.OPERATOR),
@@ -55,11 +73,11 @@ final class RequestTable {
     }
 
     private static <A extends Ask> Row<A> ofNode(Class<A> type, ScopeCheck<A> scopeCheck) {
-        return new Row<>(type, Role.NODE, scopeCheck);
+        return new Row<>(type, Role.NODE, scopeCheck, (request, rights, view) -> false);
     }
 
     private static <A extends Ask> Row<A> row(Class<A> type, Role role) {
-        return new Row<>(type, role, (request, scope) -> scope.forbidden());
+        return new Row<>(type, role, (request, scope) -> scope.forbidden(), (request, rights, view) -> false);
     }
 
     private static Map<Class<?>, Row<?>> byType(Row<?>... rows) {

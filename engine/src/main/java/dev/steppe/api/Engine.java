@@ -71,6 +71,27 @@ public interface Engine extends AutoCloseable {
         return CompletableFuture.completedFuture(new EngineAnswer.Refused(NOT_SUPPORTED));
     }
 
+    /** The policies, roles and tokens of the region. */
+    default Acls acls() {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
+    }
+
+    /**
+     * This engine with the rights of a token, for code that is trusted less; the engine that {@link #open} returns has
+     * all rights. The token is checked at each call, and needs the capabilities of the same request over HTTP
+     * ({@code engine/docs/operate/access.md}). A forbidden change is {@code Refused}; a forbidden read throws
+     * {@link SecurityException}, or completes its future with one.
+     *
+     * <p>Speaking for nodes, {@link #view}, {@link #queue}, {@link #metrics}, {@link #collect} and the methods for
+     * members need a management token. {@link #watch} and {@link #doWork} are always forbidden, and {@link #close} does
+     * nothing.
+     *
+     * @param secret empty for the rights of the policy {@code anonymous}
+     */
+    default Engine withToken(String secret) {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
+    }
+
     /** Registers a node, or changes its attributes and capacity. */
     CompletableFuture<EngineAnswer> register(Node node);
 
@@ -227,7 +248,8 @@ public interface Engine extends AutoCloseable {
     }
 
     /**
-     * Creates or changes a quota of this region ({@code engine/docs/operate/quotas.md}). A lower limit stops nothing that runs.
+     * Creates or changes a quota of this region ({@code engine/docs/operate/quotas.md}). A lower limit stops nothing
+     * that runs.
      *
      * @param name 1 to 128 letters, digits, dashes or underscores
      */

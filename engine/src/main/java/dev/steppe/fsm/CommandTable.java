@@ -6,13 +6,15 @@ import dev.steppe.base.Invariant;
 import dev.steppe.codec.CommandFormats;
 import dev.steppe.command.Command;
 import dev.steppe.command.Role;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One row for each type of command: its format in the log, the role that may propose it, the level from which it
- * exists, what the leader validates before it proposes it, and the handler that applies it. Immutable, any thread.
+ * One row for each type of command: its format in the log, the role and the tokens that may propose it, the level from
+ * which it exists, what the leader validates before it proposes it, and the handler that applies it. Immutable, any
+ * thread.
  */
 public final class CommandTable {
     private static final Map<Class<?>, CommandType<?>> ROWS = byType(
@@ -31,14 +33,19 @@ public final class CommandTable {
                     .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
                     .appliedWith(JobRecords::submitAll),
             row(CommandFormats.STOP_JOB, Role.JOB_OWNER)
+                    .grantedBy(
+                            Capability.DEREGISTER_JOB, command -> command.job().namespace())
                     .validatedBy(CommandRules::stop)
                     .appliedBy((entry, command) -> JobCommands.stop(entry, command.job())),
-            row(CommandFormats.PURGE_JOB, Role.JOB_OWNER).appliedBy(JobCommands::purge),
+            row(CommandFormats.PURGE_JOB, Role.JOB_OWNER)
+                    .grantedBy(Capability.PURGE_JOB, command -> command.job().namespace())
+                    .appliedBy(JobCommands::purge),
             row(CommandFormats.DEREGISTER_JOB, Role.JOB_OWNER)
                     .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "stop a job with these options")
                     .validatedBy(CommandRules::deregistration)
                     .appliedBy(JobCommands::deregister),
             row(CommandFormats.SCALE_GROUP, Role.JOB_OWNER)
+                    .grantedBy(TokenRules::scale)
                     .appliedWith((handlers, entry, command) -> handlers.versions.scale(entry, command)),
             row(CommandFormats.SUBMIT_WITH_PRIORITY, Role.OPERATOR)
                     .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "set the priority of an evaluation")
@@ -48,13 +55,18 @@ public final class CommandTable {
                     .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
                     .appliedWith(JobRecords::scale),
             row(CommandFormats.REVERT_JOB, Role.JOB_OWNER)
+                    .grantedBy(TokenRules::revert)
                     .appliedWith((handlers, entry, command) -> handlers.versions.revert(entry, command)),
             row(CommandFormats.TAG_VERSION, Role.JOB_OWNER).appliedBy(VersionCommands::tag),
             row(CommandFormats.MARK_VERSION, Role.JOB_OWNER)
                     .since(ApplyRule.OPERATORS_MARK_VERSIONS, "do that")
                     .appliedBy(VersionCommands::mark),
-            row(CommandFormats.EVALUATE_JOB, Role.JOB_OWNER).appliedBy(VersionCommands::evaluate),
+            row(CommandFormats.EVALUATE_JOB, Role.JOB_OWNER)
+                    .grantedBy(Capability.EVALUATE_JOB, command -> command.job().namespace())
+                    .appliedBy(VersionCommands::evaluate),
             row(CommandFormats.DISPATCH_JOB, Role.JOB_OWNER)
+                    .grantedBy(
+                            Capability.DISPATCH_JOB, command -> command.parent().namespace())
                     .appliedWith((handlers, entry, command) ->
                             handlers.children.dispatch(entry, command, command.childAt(entry.index()))),
             row(CommandFormats.DISPATCH_NAMED, Role.JOB_OWNER)
@@ -89,8 +101,12 @@ public final class CommandTable {
                     .validatedBy(CommandRules::marks)
                     .appliedBy(ReportCommands::mark),
             // Deployments and rollouts
-            row(CommandFormats.PROMOTE_DEPLOYMENT, Role.JOB_OWNER).appliedBy(DeploymentCommands::promote),
-            row(CommandFormats.PAUSE_DEPLOYMENT, Role.JOB_OWNER).appliedBy(DeploymentCommands::pause),
+            row(CommandFormats.PROMOTE_DEPLOYMENT, Role.JOB_OWNER)
+                    .grantedBy(TokenRules::promote)
+                    .appliedBy(DeploymentCommands::promote),
+            row(CommandFormats.PAUSE_DEPLOYMENT, Role.JOB_OWNER)
+                    .grantedBy(TokenRules::pause)
+                    .appliedBy(DeploymentCommands::pause),
             row(CommandFormats.FAIL_DEPLOYMENT, Role.LEADER).appliedBy(DeploymentCommands::fail),
             row(CommandFormats.STAGE_JOB, Role.REGION)
                     .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategy)
@@ -111,9 +127,11 @@ public final class CommandTable {
                     .validatedBy((command, context) -> CommandRules.knownNodes(command.nodeIds(), context))
                     .appliedBy(NodeCommands::setStatus),
             row(CommandFormats.SET_ELIGIBILITY, Role.OPERATOR)
+                    .grantedBy(Capability.NODE_WRITE)
                     .validatedBy((command, context) -> CommandRules.knownNodes(command.nodeIds(), context))
                     .appliedBy(NodeCommands::setEligibility),
             row(CommandFormats.DRAIN_NODES, Role.OPERATOR)
+                    .grantedBy(Capability.NODE_WRITE)
                     .since(ApplyRule.DRAINS_EMPTY_NODES, "drain nodes")
                     .validatedBy(CommandRules::drain)
                     .appliedBy(DrainCommands::drain),
@@ -126,19 +144,32 @@ public final class CommandTable {
                     .since(ApplyRule.DRAINS_EMPTY_NODES, "drain nodes")
                     .appliedBy(DrainCommands::finish),
             // Settings and stored values
-            row(CommandFormats.SET_SCHEDULER_CONFIG, Role.OPERATOR).appliedBy(SettingCommands::config),
-            row(CommandFormats.PUT_NODE_POOL, Role.OPERATOR).appliedBy(SettingCommands::pool),
+            row(CommandFormats.SET_SCHEDULER_CONFIG, Role.OPERATOR)
+                    .grantedBy(Capability.OPERATOR_WRITE)
+                    .appliedBy(SettingCommands::config),
+            row(CommandFormats.PUT_NODE_POOL, Role.OPERATOR)
+                    .grantedBy(
+                            Capability.NODE_POOL_WRITE,
+                            command -> command.pool().name())
+                    .appliedBy(SettingCommands::pool),
             row(CommandFormats.DROP_NODE_POOL, Role.OPERATOR)
+                    .grantedBy(Capability.NODE_POOL_DELETE, Command.DropNodePool::name)
                     .since(ApplyRule.KEEPS_KEY_VALUES, "do that")
                     .appliedBy(SettingCommands::dropPool),
-            row(CommandFormats.PUT_VOLUME, Role.OPERATOR).appliedBy(SettingCommands::volume),
-            row(CommandFormats.DROP_VOLUME, Role.OPERATOR).appliedBy(SettingCommands::dropVolume),
+            row(CommandFormats.PUT_VOLUME, Role.OPERATOR)
+                    .grantedBy(TokenRules::putVolume)
+                    .appliedBy(SettingCommands::volume),
+            row(CommandFormats.DROP_VOLUME, Role.OPERATOR)
+                    .grantedBy(TokenRules::dropVolume)
+                    .appliedBy(SettingCommands::dropVolume),
             row(CommandFormats.WRITE_KEY_VALUES, Role.OPERATOR)
+                    .grantedBy(TokenRules::keyValues)
                     .since(ApplyRule.KEEPS_KEY_VALUES, "do that")
                     .validatedBy(CommandRules::keyValues)
                     .scopedBy(CommandRules::ownTaskStates)
                     .appliedBy(KeyValueCommands::write),
             row(CommandFormats.WITH_KEY_VALUES, Role.OPERATOR)
+                    .grantedBy(TokenRules::withKeyValues)
                     .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
                     .validatedBy(CommandRules::withKeyValues)
                     .appliedWith(KeyValueCommands::writeWith),

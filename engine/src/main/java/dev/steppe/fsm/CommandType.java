@@ -4,10 +4,14 @@ import dev.steppe.codec.CommandFormat;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.Role;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateView;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +21,12 @@ public final class CommandType<C extends Command> {
     interface Check<C, X> {
         @Nullable
         Refusal check(C command, X context);
+    }
+
+    /** Returns whether the rights of a client token suffice for a command or request. */
+    public interface Grant<C> {
+        /** {@code view} is the state against which it is checked. */
+        boolean isGranted(C command, Rights rights, StateView view);
     }
 
     /** Applies a command to the state. */
@@ -32,6 +42,7 @@ public final class CommandType<C extends Command> {
     private final @Nullable Level<C> level;
     private final Check<C, ValidationContext> validation;
     private final Check<C, NodeScope> nodeScope;
+    private final Grant<C> grant;
     private final Handler<C> handler;
 
     private CommandType(Builder<C> builder, Handler<C> handler) {
@@ -40,6 +51,7 @@ public final class CommandType<C extends Command> {
         level = builder.level;
         validation = builder.validation;
         nodeScope = builder.nodeScope;
+        grant = builder.grant;
         this.handler = handler;
     }
 
@@ -76,17 +88,26 @@ public final class CommandType<C extends Command> {
         return nodeScope.check(type.cast(command), scope);
     }
 
+    /** Whether a client token with {@code rights} may propose the command. */
+    public boolean isGranted(Command command, Rights rights, StateView view) {
+        return grant.isGranted(type.cast(command), rights, view);
+    }
+
     CommandOutcome apply(CommandHandlers handlers, EntryTx entry, Command command) {
         return handler.apply(handlers, entry, type.cast(command));
     }
 
-    /** By default a command exists at every level, is checked by its handler only, and is forbidden to nodes. */
+    /**
+     * By default a command exists at every level, is checked by its handler only, and is forbidden to nodes and to
+     * client tokens.
+     */
     static final class Builder<C extends Command> {
         private final CommandFormat<C> format;
         private final Role role;
         private @Nullable Level<C> level;
         private Check<C, ValidationContext> validation = (command, context) -> null;
         private Check<C, NodeScope> nodeScope = (command, scope) -> scope.forbidden();
+        private Grant<C> grant = (command, rights, view) -> false;
 
         private Builder(CommandFormat<C> format, Role role) {
             this.format = format;
@@ -112,6 +133,22 @@ public final class CommandType<C extends Command> {
         Builder<C> scopedBy(Check<C, NodeScope> check) {
             nodeScope = check;
             return this;
+        }
+
+        /** Lets a client token propose the commands that pass {@code check}. */
+        Builder<C> grantedBy(Grant<C> check) {
+            grant = check;
+            return this;
+        }
+
+        /** The same for a capability without a label. */
+        Builder<C> grantedBy(Capability capability) {
+            return grantedBy((command, rights, view) -> rights.allows(capability));
+        }
+
+        /** The same for a capability in the namespace or node pool that {@code label} finds. */
+        Builder<C> grantedBy(Capability capability, Function<C, String> label) {
+            return grantedBy((command, rights, view) -> rights.allows(capability, label.apply(command)));
         }
 
         CommandType<C> appliedBy(BiFunction<EntryTx, C, CommandOutcome> handler) {

@@ -93,6 +93,35 @@ public final class AclTables {
         }
     }
 
+    /** Why an operator may not store the role; empty if all its policies exist. A copy needs no such check. */
+    public static String missingPolicy(StateReads state, AclRole role) {
+        return missing(POLICIES, state, role.policies(), "cannot find policy ");
+    }
+
+    /** The same for the roles of a token, which may name policies that are yet to be written. */
+    public static String missingRole(StateReads state, AclToken.Spec token) {
+        return missing(ROLES, state, token.roleIds(), "cannot find role ");
+    }
+
+    private static String missing(KeyValueTable<String, ?> table, StateReads state, List<String> keys, String message) {
+        return keys.stream()
+                .filter(key -> table.stored(state, key) == null)
+                .findFirst()
+                .map(key -> message + key)
+                .orElse("");
+    }
+
+    /** Whether the row is a readable token or one-time token that has expired at {@code wallTimeMs}. */
+    public static boolean isExpired(KeyValue row, long wallTimeMs) {
+        try {
+            return (TOKENS.keyOf(row.key()) != null && TOKENS.decode(row).isExpiredAt(wallTimeMs))
+                    || (ONE_TIME_TOKENS.keyOf(row.key()) != null
+                            && ONE_TIME_TOKENS.decode(row).expirationTimeMs() <= wallTimeMs);
+        } catch (UnreadableRow unreadable) {
+            return false;
+        }
+    }
+
     /** The values of those {@code keys} that have a row; throws {@link UnreadableRow}. */
     public static <V> List<V> existing(KeyValueTable<String, V> table, StateReads state, Collection<String> keys) {
         List<V> values = new ArrayList<>();

@@ -4,6 +4,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.GarbageCollectionRules;
+import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -38,6 +39,9 @@ final class GarbageCollector {
     static final int BATCH_MAX_COUNT = 1_024;
     /** A command that no view shows after this long is lost. */
     private static final long WAIT_MAX_MS = 5_000;
+
+    /** For so long an expired token is reported as expired rather than unknown. */
+    private static final long EXPIRED_TOKEN_AGE_MS = 3_600_000;
 
     private static final Cutoffs NOTHING = new Cutoffs(0, 0, 0, 0, 0);
 
@@ -146,7 +150,8 @@ final class GarbageCollector {
         if (stage == Stage.RESTING) {
             begin(current, nowMs);
         }
-        boolean isTableDone = stage == Stage.KEY_VALUES ? scanKeyValues(current, proposals) : scan(current, nowMs);
+        boolean isTableDone =
+                stage == Stage.KEY_VALUES ? scanKeyValues(current, nowMs, proposals) : scan(current, nowMs);
         if (batch.rowCount() > 0 && (isTableDone || batch.rowCount() >= BATCH_MAX_COUNT)) {
             propose(current, nowMs, proposals);
         }
@@ -227,12 +232,13 @@ final class GarbageCollector {
         return false;
     }
 
-    /** Deletes the rows of typed tables whose owner is gone; returns whether all was scanned. */
-    private boolean scanKeyValues(StateView current, Consumer<Command> proposals) {
+    /** Deletes the rows of typed tables whose owner is gone, and expired tokens; returns whether all was scanned. */
+    private boolean scanKeyValues(StateView current, long nowMs, Consumer<Command> proposals) {
+        long expiredBeforeMs = current.timeline().wallMs(nowMs) - (isPassForced ? 0 : EXPIRED_TOKEN_AGE_MS);
         List<KeyValue> page = current.keyValues("", lastKey, LOOKS_MAX_COUNT);
         List<Write> deletions = new ArrayList<>();
         for (KeyValue row : page) {
-            if (Tables.isOrphan(current, row)) {
+            if (Tables.isOrphan(current, row) || AclTables.isExpired(row, expiredBeforeMs)) {
                 // A row that is written meanwhile has an owner again; the next pass then finds the others.
                 deletions.add(Write.delete(row.key(), row.modifyIndex()));
             }

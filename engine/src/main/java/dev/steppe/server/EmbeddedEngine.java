@@ -1,5 +1,6 @@
 package dev.steppe.server;
 
+import dev.steppe.api.Acls;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.ClusterMember;
 import dev.steppe.api.DryRun;
@@ -17,10 +18,13 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.leader.PendingRegistrations;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.ReservationConfig;
@@ -35,8 +39,6 @@ import dev.steppe.model.node.NodeRules;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.quota.QuotaStatus;
@@ -47,9 +49,7 @@ import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.Member;
 import dev.steppe.state.StateView;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -68,16 +68,13 @@ import org.jspecify.annotations.Nullable;
  * with everything that was committed before.
  */
 final class EmbeddedEngine implements Engine {
-    private static final Comparator<Allocation> BY_SLOT = Comparator.<Allocation, String>comparing(
-                    allocation -> allocation.slot().group())
-            .thenComparingInt(allocation -> allocation.slot().ordinal());
-
     /** Nodes that are registered by one entry of the log. */
     private static final int NODES_TOGETHER = 256;
 
     private final RegionServer server;
     private final OpenRequests requests;
     private final LeaderClient leader;
+    private final EngineSender sender;
     private final EpochClock wallClock;
     private final PendingRegistrations pendingRegistrations;
     private final ChangeFeed changes;
@@ -104,6 +101,29 @@ final class EmbeddedEngine implements Engine {
         this.changes = changes;
         this.loops = loops;
         this.pendingRegistrations = server.pendingRegistrations();
+        this.sender = new EngineSender(server, leader, wallClock);
+    }
+
+    private EmbeddedEngine(EmbeddedEngine engine, String secret) {
+        server = engine.server;
+        settings = engine.settings;
+        requests = engine.requests;
+        leader = engine.leader;
+        wallClock = engine.wallClock;
+        changes = engine.changes;
+        loops = engine.loops;
+        pendingRegistrations = engine.pendingRegistrations;
+        sender = new EngineSender(engine.sender, secret);
+    }
+
+    @Override
+    public Acls acls() {
+        return new EmbeddedAcls(sender, wallClock);
+    }
+
+    @Override
+    public Engine withToken(String secret) {
+        return new EmbeddedEngine(this, Required.value("secret", secret));
     }
 
     @Override
@@ -142,7 +162,11 @@ final class EmbeddedEngine implements Engine {
     @Override
     public EngineAnswer heartbeat(String nodeId) {
         List<String> nodeIds = List.of(Required.value("nodeId", nodeId));
-        if (!leader.isTaken(requestId -> new GatewayMessage.Beat(requestId, nodeIds))) {
+        LongFunction<Ask> beat = requestId -> new GatewayMessage.Beat(requestId, nodeIds);
+        if (!sender.allows(beat)) {
+            return new EngineAnswer.Refused(EngineSender.DENIED);
+        }
+        if (!leader.isTaken(beat)) {
             return leader.busyOrEnded();
         }
         // In this order: a registration is answered after its node is in the view.
@@ -171,7 +195,7 @@ final class EmbeddedEngine implements Engine {
     private CompletableFuture<EngineAnswer> submitIf(Job job, long checkIndex) {
         amounts.check(job);
         long submitTimeMs = wallClock.time();
-        return leader.send(requestId -> new GatewayMessage.Submit(requestId, job, checkIndex, submitTimeMs));
+        return sender.send(requestId -> new GatewayMessage.Submit(requestId, job, checkIndex, submitTimeMs));
     }
 
     @Override
@@ -190,9 +214,14 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<DryRun> explain(Job job) {
         Required.value("job", job);
-        Function<StateView, DryRun> planning = view -> server.isRunning()
-                ? DryRunPlanner.plan(job, new DryRunPlanner.Basis(view, server.queueView(), ServerWiring.scorers()))
-                : DryRun.refused(leader.endReason());
+        Function<StateView, DryRun> planning = view -> {
+            if (!sender.rights(view).allows(Capability.PLAN_JOB, job.key().namespace())) {
+                return DryRun.refused(EngineSender.DENIED);
+            }
+            return server.isRunning()
+                    ? DryRunPlanner.plan(job, new DryRunPlanner.Basis(view, server.queueView(), ServerWiring.scorers()))
+                    : DryRun.refused(leader.endReason());
+        };
         CompletableFuture<StateView> view = leader.current();
         // Never on an agent, which would do nothing else meanwhile.
         return (settings.cluster() == null
@@ -268,21 +297,23 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> fail(JobKey job) {
         Required.value("job", job);
-        return leader.send(requestId -> new GatewayMessage.Steer(requestId, job, RolloutVerb.FAIL));
+        return sender.send(requestId -> new GatewayMessage.Steer(requestId, job, RolloutVerb.FAIL));
     }
 
     /** Proposes a command for the job's open deployment. */
     private CompletableFuture<EngineAnswer> onDeployment(JobKey job, LongFunction<Command> command) {
         Required.value("job", job);
-        return leader.onceCurrent(view -> {
-            List<Deployment> deployments = view.deploymentsOfJob(job);
-            for (int i = deployments.size() - 1; i >= 0; i--) {
-                if (!deployments.get(i).status().isTerminal()) {
-                    return propose(command.apply(deployments.get(i).id()));
-                }
-            }
-            return refused(view.job(job) == null ? RefusalCode.JOB_NOT_FOUND : RefusalCode.JOB_NOT_DEPLOYING, job);
-        });
+        return sender.onceCurrentIf(
+                rights -> rights.allowsAnything(Capability.Scope.NAMESPACE, job.namespace()), view -> {
+                    List<Deployment> deployments = view.deploymentsOfJob(job);
+                    for (int i = deployments.size() - 1; i >= 0; i--) {
+                        if (!deployments.get(i).status().isTerminal()) {
+                            return propose(command.apply(deployments.get(i).id()));
+                        }
+                    }
+                    return refused(
+                            view.job(job) == null ? RefusalCode.JOB_NOT_FOUND : RefusalCode.JOB_NOT_DEPLOYING, job);
+                });
     }
 
     @Override
@@ -291,13 +322,24 @@ final class EmbeddedEngine implements Engine {
         Required.value("health", health);
         return leader.onceCurrent(view -> {
             Allocation row = view.allocation(allocation);
+            Rights rights = sender.rights(view);
+            if (row == null
+                    ? !rights.isManagement()
+                    : !rights.allows(
+                            Capability.SET_ALLOC_HEALTH_DEPLOYMENT,
+                            row.slot().job().namespace())) {
+                return EngineSender.denied();
+            }
             if (row == null || row.isTerminal()) {
                 return refused(
                         row == null ? RefusalCode.ALLOCATION_NOT_FOUND : RefusalCode.ALLOCATION_TERMINAL, allocation);
             }
-            return report(
+            // The report is that of the node, for which the token itself may not speak.
+            Command report = new Command.ReportAllocations(
                     row.nodeId(),
-                    List.of(new AllocationReport(allocation, row.status().client(), health)));
+                    List.of(new Command.ReportAllocations.Report(
+                            allocation, row.status().client(), health)));
+            return leader.send(requestId -> new GatewayMessage.Propose(requestId, report));
         });
     }
 
@@ -375,7 +417,9 @@ final class EmbeddedEngine implements Engine {
     public List<Gauge> metrics() {
         return new RegionGauges(settings.region())
                 .addLog(server.status())
-                .addRows(server.view(), allocation -> allocation.status().client())
+                .addRows(
+                        sender.viewIf(Rights::isManagement),
+                        allocation -> allocation.status().client())
                 .addQueue(server.queue(), wallClock.time())
                 .toList();
     }
@@ -408,11 +452,12 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public List<QuotaStatus> quotas() {
-        return Quota.statusIn(server.view());
+        return Quota.statusIn(sender.viewIf(rights -> rights.allows(Capability.QUOTA_READ)));
     }
 
     @Override
     public QueueStatus queue() {
+        sender.viewIf(Rights::isManagement);
         return server.queue();
     }
 
@@ -428,44 +473,28 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<Placements> settled(JobKey job) {
         Required.value("job", job);
-        return leader.settled(job, view -> placements(job, view));
-    }
-
-    private static Placements placements(JobKey job, StateView view) {
-        List<Allocation> running = new ArrayList<>();
-        for (Allocation allocation : view.allocationsOfJob(job)) {
-            if (!allocation.isTerminal()) {
-                running.add(allocation);
-            }
+        if (!sender.hasToken()) {
+            return leader.settled(job, view -> JobPlacements.of(job, view));
         }
-        running.sort(BY_SLOT);
-        return new Placements(running, failures(view.evaluationsOfJob(job)));
-    }
-
-    /** The failures of the newest evaluation; later evaluations may still be open. */
-    private static List<GroupFailure> failures(List<Evaluation> evaluations) {
-        Evaluation newest = null;
-        for (Evaluation one : evaluations) {
-            boolean isAnswer = one.status() == Evaluation.Status.COMPLETE || one.status() == Evaluation.Status.BLOCKED;
-            if (isAnswer && (newest == null || one.snapshotIndex() >= newest.snapshotIndex())) {
-                newest = one;
-            }
-        }
-        return newest == null ? List.of() : newest.failures();
+        return leader.current()
+                .thenApply(view -> sender.require(rights -> rights.allows(Capability.READ_JOB, job.namespace()), view))
+                .thenCompose(allowed -> leader.settled(job, view -> JobPlacements.of(job, view)));
     }
 
     @Override
     public EngineView view() {
-        return new EngineViewOf(server.view());
+        return new EngineViewOf(sender.viewIf(Rights::isManagement));
     }
 
     @Override
     public Subscription watch(long sinceIndex, Consumer<? super StateChange> listener, Executor executor) {
+        sender.requireNoToken();
         return changes.subscribe(sinceIndex, listener, executor, leader.untilCurrent());
     }
 
     @Override
     public Subscription watch(long sinceIndex, Consumer<? super StateChange> listener) {
+        sender.requireNoToken();
         if (settings.callbacks() == null) {
             throw new IllegalStateException(
                     "this engine has no executor for listeners: give one to watch, or to EngineConfig.withCallbacks");
@@ -475,16 +504,20 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public Optional<Allocation> findCollected(AllocationId id) {
-        return server.findCollected(Required.value("id", id));
+        return server.findCollected(Required.value("id", id))
+                .filter(row -> sender.rights(server.view())
+                        .allows(Capability.READ_JOB, row.slot().job().namespace()));
     }
 
     @Override
     public boolean collect() {
+        sender.viewIf(Rights::isManagement);
         return leader.isTaken(GatewayMessage.Collect::new);
     }
 
     @Override
     public int doWork() {
+        sender.requireNoToken();
         int workCount = server.doWork();
         changes.dispatch();
         return workCount;
@@ -492,6 +525,9 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public void close() {
+        if (sender.hasToken()) {
+            return;
+        }
         server.close();
         changes.close();
         requests.endAll(LeaderClient.CLOSED);
@@ -501,7 +537,7 @@ final class EmbeddedEngine implements Engine {
     }
 
     private CompletableFuture<EngineAnswer> propose(Command command) {
-        return leader.send(requestId -> new GatewayMessage.Propose(requestId, command));
+        return sender.propose(command);
     }
 
     @Override
@@ -511,6 +547,9 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<List<ClusterMember>> members() {
+        if (!sender.allows(GatewayMessage.DescribeMembers::new)) {
+            return CompletableFuture.failedFuture(new SecurityException(EngineSender.DENIED));
+        }
         return leader.read(
                 GatewayMessage.DescribeMembers::new,
                 answer -> answer instanceof GatewayMessage.Members members
@@ -533,9 +572,9 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> addMember(Member member) {
         Required.value("member", member);
-        return settings.cluster() == null
+        return settings.cluster() == null && sender.rights(server.view()).isManagement()
                 ? refused(RefusalCode.ENGINE_IS_ALONE)
-                : leader.send(requestId -> new GatewayMessage.ChangeMembers(
+                : sender.send(requestId -> new GatewayMessage.ChangeMembers(
                         requestId, MemberChange.ADD, member.id(), member.host(), member.port()));
     }
 
@@ -555,6 +594,6 @@ final class EmbeddedEngine implements Engine {
     }
 
     private CompletableFuture<EngineAnswer> change(MemberChange change, int memberId) {
-        return leader.send(requestId -> new GatewayMessage.ChangeMembers(requestId, change, memberId));
+        return sender.send(requestId -> new GatewayMessage.ChangeMembers(requestId, change, memberId));
     }
 }

@@ -10,6 +10,11 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.model.acl.AclPolicy;
+import dev.steppe.model.acl.AclRule;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
@@ -111,6 +116,32 @@ final class AuthorizerTest {
     @Test
     void anotherRegionMayTakePartInRolloutsOnly() {
         assertEquals(Set.of("MoveRollout", "StageJob", "StageWithSource"), allowedTo(Principal.OTHER_REGION));
+    }
+
+    @Test
+    void aTokenWithoutRightsMayDoNothing() {
+        assertEquals(Set.of(), allowedTo(Principal.token(Rights.anonymous(List.of()))));
+    }
+
+    @Test
+    void whereAclsAreOnNoCertificateOwnsJobsOrWritesTheirRows() {
+        Command policy =
+                new Command.WriteKeyValues(List.of(AclTables.POLICIES.put("p", AclPolicy.of("p"), Command.ANY_INDEX)));
+        EngineFsm fsm = new EngineFsm(store, view -> {});
+        fsm.apply(new EntryPosition().at(1, 1, 0), new Command.RaiseLevel(2));
+        fsm.apply(new EntryPosition().at(2, 1, 0), policy);
+        fsm.applied(2, 0);
+
+        assertEquals(new TreeSet<>(OF_NODES), allowedTo(Principal.client(1)));
+        Rights operator = Rights.anonymous(List.of(AclPolicy.of("p", AclRule.of(Capability.Scope.OPERATOR, "write"))));
+        for (Principal principal : List.of(
+                Principal.client(1),
+                Principal.LOCAL_CLIENT,
+                Principal.node(1),
+                Principal.OTHER_REGION,
+                Principal.token(operator))) {
+            assertNotNull(authorize(principal, policy), principal.toString());
+        }
     }
 
     @Test

@@ -51,6 +51,11 @@ public record AclToken(String accessorId, String secretHash, Spec spec, long cre
         Required.value("AclToken.spec", spec);
     }
 
+    /** The same token with another name or other rights. */
+    public AclToken with(Spec newSpec) {
+        return new AclToken(accessorId, secretHash, newSpec, createTimeMs, expirationTimeMs);
+    }
+
     /** Whether the token is no longer valid at {@code wallTimeMs}. */
     public boolean isExpiredAt(long wallTimeMs) {
         return expirationTimeMs != 0 && wallTimeMs >= expirationTimeMs;

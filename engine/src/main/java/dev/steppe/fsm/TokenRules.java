@@ -1,0 +1,114 @@
+package dev.steppe.fsm;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Kind;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.VolumeAsk;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.volume.Volume;
+import dev.steppe.state.StateView;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What a client token needs for the commands that take more than one capability. Stateless, any thread. */
+public final class TokenRules {
+    private TokenRules() {}
+
+    /** Whether the rights cover the job's namespace and volumes; a job of several regions needs a global token. */
+    public static boolean maySubmit(Rights rights, Job job) {
+        AclToken token = rights.token();
+        boolean isGlobal = rights.status() == Rights.Status.DISABLED
+                || (token != null && token.spec().isGlobal());
+        return rights.allows(Capability.REGISTER_JOB, job.key().namespace())
+                && mayMount(rights, job)
+                && (isGlobal || job.multiregion() == null);
+    }
+
+    private static boolean mayMount(Rights rights, Job job) {
+        for (TaskGroup group : job.groups()) {
+            for (VolumeAsk volume : group.needs().volumes()) {
+                boolean isAllowed = volume.kind() == VolumeAsk.Kind.HOST
+                        ? rights.allows(
+                                volume.readOnly() ? Capability.MOUNT_READONLY : Capability.MOUNT_READWRITE,
+                                volume.source())
+                        : rights.allows(Capability.CSI_MOUNT_VOLUME, job.key().namespace())
+                                && rights.allows(Capability.PLUGIN_READ);
+                if (!isAllowed) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** The earlier version may mount volumes that the current one does not. */
+    static boolean revert(Command.RevertJob command, Rights rights, StateView view) {
+        JobVersion version = view.jobVersion(command.job(), command.version());
+        return rights.allows(Capability.REVERT_JOB, command.job().namespace())
+                && (version == null || mayMount(rights, version.spec()));
+    }
+
+    static boolean scale(Command.ScaleGroup command, Rights rights, StateView view) {
+        String namespace = command.job().namespace();
+        return rights.allows(Capability.SCALE_JOB, namespace) || rights.allows(Capability.SUBMIT_JOB, namespace);
+    }
+
+    static boolean promote(Command.PromoteDeployment command, Rights rights, StateView view) {
+        return allows(rights, Capability.PROMOTE_DEPLOYMENT, view.deployment(command.deploymentId()));
+    }
+
+    static boolean pause(Command.PauseDeployment command, Rights rights, StateView view) {
+        return allows(rights, Capability.PAUSE_DEPLOYMENT, view.deployment(command.deploymentId()));
+    }
+
+    private static boolean allows(Rights rights, Capability capability, @Nullable Deployment deployment) {
+        return deployment != null && rights.allows(capability, deployment.job().namespace());
+    }
+
+    static boolean putVolume(Command.PutVolume command, Rights rights, StateView view) {
+        Volume volume = command.volume();
+        return mayChange(rights, volume, Capability.HOST_VOLUME_REGISTER)
+                && mayChange(
+                        rights,
+                        Objects.requireNonNullElse(view.volume(volume.namespace(), volume.id()), volume),
+                        Capability.HOST_VOLUME_REGISTER);
+    }
+
+    static boolean dropVolume(Command.DropVolume command, Rights rights, StateView view) {
+        Volume volume = view.volume(command.namespace(), command.id());
+        return volume != null && mayChange(rights, volume, Capability.HOST_VOLUME_DELETE);
+    }
+
+    private static boolean mayChange(Rights rights, Volume volume, Capability ofHostVolume) {
+        return rights.allows(
+                volume.kind() == Volume.Kind.HOST ? ofHostVolume : Capability.CSI_WRITE_VOLUME, volume.namespace());
+    }
+
+    static boolean withKeyValues(Command.WithKeyValues command, Rights rights, StateView view) {
+        return CommandTable.of(command.command()).isGranted(command.command(), rights, view)
+                && keyValues(command.rows(), rights, view);
+    }
+
+    static boolean keyValues(Command.WriteKeyValues command, Rights rights, StateView view) {
+        return !command.writes().isEmpty() && command.writes().stream().allMatch(write -> mayWrite(rights, write));
+    }
+
+    /** Every other table needs a management token. */
+    private static boolean mayWrite(Rights rights, Write write) {
+        String pool = QueueSettings.OF_POOLS.keyOf(write.key());
+        if (pool != null) {
+            return rights.allows(Capability.NODE_POOL_WRITE, pool)
+                    || (write.kind() == Kind.DELETE && rights.allows(Capability.NODE_POOL_DELETE, pool));
+        }
+        return (Quota.TABLE.keyOf(write.key()) != null && rights.allows(Capability.QUOTA_WRITE))
+                || (QueueSettings.OF_REGION.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE));
+    }
+}

@@ -1,0 +1,117 @@
+package dev.steppe.server;
+
+import dev.steppe.api.Acls;
+import dev.steppe.api.EngineAnswer;
+import dev.steppe.base.Required;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.model.acl.AclPolicy;
+import dev.steppe.model.acl.AclRole;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.acl.Secrets;
+import dev.steppe.state.StateView;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.agrona.concurrent.EpochClock;
+
+/** The ACLs of an {@link EmbeddedEngine}. Thread-safe. */
+record EmbeddedAcls(EngineSender sender, EpochClock wallClock) implements Acls {
+    @Override
+    public CompletableFuture<EngineAnswer> putPolicy(AclPolicy policy) {
+        return write(AclTables.POLICIES.put(Required.value("policy", policy).name(), policy, Command.ANY_INDEX));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> deletePolicy(String name) {
+        return write(AclTables.POLICIES.delete(Required.value("name", name), Command.ANY_INDEX));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> putRole(AclRole role) {
+        Write write = AclTables.ROLES.put(Required.value("role", role).id(), role, Command.ANY_INDEX);
+        return sender.onceCurrentIf(
+                Rights::isManagement, view -> writeUnless(AclTables.missingPolicy(view, role), write));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> deleteRole(String id) {
+        return write(AclTables.ROLES.delete(Required.value("id", id), Command.ANY_INDEX));
+    }
+
+    @Override
+    public CompletableFuture<Issued> createToken(AclToken.Spec spec, Duration ttl) {
+        String secret = UUID.randomUUID().toString();
+        long nowMs = wallClock.time();
+        long expirationTimeMs = Required.value("ttl", ttl).isZero() ? 0 : Math.addExact(nowMs, ttl.toMillis());
+        AclToken token = new AclToken(
+                UUID.randomUUID().toString(),
+                Secrets.hash(secret),
+                Required.value("spec", spec),
+                nowMs,
+                expirationTimeMs);
+        Write write = AclTables.TOKENS.put(token.accessorId(), token, 0);
+        return sender.onceCurrentIf(Rights::isManagement, view -> writeUnless(AclTables.missingRole(view, spec), write))
+                .thenApply(answer -> new Issued(answer, token.accessorId(), secret));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> updateToken(String accessorId, AclToken.Spec spec) {
+        Required.value("accessorId", accessorId);
+        Required.value("spec", spec);
+        return sender.onceCurrentIf(Rights::isManagement, view -> {
+            KeyValueTable.Row<String, AclToken> row = AclTables.TOKENS.get(view, accessorId);
+            return row == null
+                    ? refused("cannot find token " + accessorId)
+                    : writeUnless(
+                            AclTables.missingRole(view, spec),
+                            AclTables.TOKENS.put(accessorId, row.value().with(spec), row.modifyIndex()));
+        });
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> deleteToken(String accessorId) {
+        return write(AclTables.TOKENS.delete(Required.value("accessorId", accessorId), Command.ANY_INDEX));
+    }
+
+    @Override
+    public List<AclPolicy> policies() {
+        return all(AclTables.POLICIES);
+    }
+
+    @Override
+    public List<AclRole> roles() {
+        return all(AclTables.ROLES);
+    }
+
+    @Override
+    public List<AclToken> tokens() {
+        return all(AclTables.TOKENS);
+    }
+
+    @Override
+    public Rights rights() {
+        return sender.rights(sender.viewIf(rights -> true));
+    }
+
+    private <V> List<V> all(KeyValueTable<String, V> table) {
+        StateView view = sender.viewIf(Rights::isManagement);
+        return AclTables.existing(table, view, table.keys(view));
+    }
+
+    private CompletableFuture<EngineAnswer> writeUnless(String violation, Write write) {
+        return violation.isEmpty() ? write(write) : refused(violation);
+    }
+
+    private CompletableFuture<EngineAnswer> write(Write write) {
+        return sender.propose(new Command.WriteKeyValues(List.of(write)));
+    }
+
+    private static CompletableFuture<EngineAnswer> refused(String violation) {
+        return CompletableFuture.completedFuture(new EngineAnswer.Refused(violation));
+    }
+}

@@ -1,0 +1,114 @@
+package dev.steppe.server;
+
+import dev.steppe.access.Authorizer;
+import dev.steppe.access.Principal;
+import dev.steppe.access.RightsCache;
+import dev.steppe.api.EngineAnswer;
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateView;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the requests of an engine: all of them for the process that opened it, and for the holder of a token those that
+ * the {@link Authorizer} allows. The token is resolved anew for each request. Thread-safe.
+ */
+final class EngineSender {
+    static final String DENIED = Refusal.of(RefusalCode.PERMISSION_DENIED).message();
+
+    private final RegionServer server;
+    private final LeaderClient leader;
+    private final EpochClock wallClock;
+    private final RightsCache cache;
+    /** Null without a token, empty for the anonymous token. */
+    private final @Nullable String secretHash;
+
+    EngineSender(RegionServer server, LeaderClient leader, EpochClock wallClock) {
+        this.server = server;
+        this.leader = leader;
+        this.wallClock = wallClock;
+        cache = new RightsCache();
+        secretHash = null;
+    }
+
+    /** The same for the holder of {@code secret}. */
+    EngineSender(EngineSender other, String secret) {
+        server = other.server;
+        leader = other.leader;
+        wallClock = other.wallClock;
+        cache = other.cache;
+        secretHash = secret.isEmpty() ? "" : Secrets.hash(secret);
+    }
+
+    boolean hasToken() {
+        return secretHash != null;
+    }
+
+    void requireNoToken() {
+        if (hasToken()) {
+            throw new SecurityException(DENIED);
+        }
+    }
+
+    Rights rights(StateView view) {
+        if (secretHash == null) {
+            return Rights.DISABLED;
+        }
+        return secretHash.isEmpty()
+                ? cache.resolve("", view, wallClock.time())
+                : cache.resolveHash(secretHash, view, wallClock.time());
+    }
+
+    /** The newest view of this server; throws {@link SecurityException} unless the rights in it suffice. */
+    StateView viewIf(Predicate<Rights> isSufficient) {
+        return require(isSufficient, server.view());
+    }
+
+    /** The same for a given view. */
+    StateView require(Predicate<Rights> isSufficient, StateView view) {
+        if (!isSufficient.test(rights(view))) {
+            throw new SecurityException(DENIED);
+        }
+        return view;
+    }
+
+    /** Whether the request is allowed in the newest view of this server. */
+    boolean allows(LongFunction<Ask> request) {
+        return !hasToken() || allows(request, server.view());
+    }
+
+    private boolean allows(LongFunction<Ask> request, StateView view) {
+        return new Authorizer().authorize(Principal.token(rights(view)), request.apply(0), view) == null;
+    }
+
+    /** A token is checked against all that was committed before the call, so a deleted token changes nothing more. */
+    CompletableFuture<EngineAnswer> send(LongFunction<Ask> request) {
+        return hasToken()
+                ? leader.onceCurrent(view -> allows(request, view) ? leader.send(request) : denied())
+                : leader.send(request);
+    }
+
+    CompletableFuture<EngineAnswer> propose(Command command) {
+        return send(requestId -> new GatewayMessage.Propose(requestId, command));
+    }
+
+    /** For a request that depends on the state, whose refusals must not show that state to others. */
+    CompletableFuture<EngineAnswer> onceCurrentIf(
+            Predicate<Rights> isSufficient, Function<StateView, CompletableFuture<EngineAnswer>> request) {
+        return leader.onceCurrent(view -> isSufficient.test(rights(view)) ? request.apply(view) : denied());
+    }
+
+    static CompletableFuture<EngineAnswer> denied() {
+        return CompletableFuture.completedFuture(new EngineAnswer.Refused(DENIED));
+    }
+}

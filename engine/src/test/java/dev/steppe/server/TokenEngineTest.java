@@ -1,0 +1,262 @@
+package dev.steppe.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.api.Acls;
+import dev.steppe.api.DryRun;
+import dev.steppe.api.Engine;
+import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.EngineConfig;
+import dev.steppe.api.EngineThreads;
+import dev.steppe.api.Launch;
+import dev.steppe.codec.AnyRecords;
+import dev.steppe.model.acl.AclPolicy;
+import dev.steppe.model.acl.AclRole;
+import dev.steppe.model.acl.AclRule;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Capability.Scope;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.config.NodePool;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.volume.Volume;
+import dev.steppe.raft.api.Member;
+import dev.steppe.waiting.Eventually;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class TokenEngineTest {
+    private static final EngineAnswer DENIED = new EngineAnswer.Refused("Permission denied");
+    private static final Job JOB = ServerFixture.job(JobKey.of("hello"), 1);
+
+    @TempDir
+    private Path directory;
+
+    private Engine engine;
+    private Acls acls;
+
+    @BeforeEach
+    void open() throws Exception {
+        engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED));
+        acls = engine.acls();
+        accept(engine.register(ServerFixture.node("n1")));
+    }
+
+    @AfterEach
+    void close() {
+        engine.close();
+    }
+
+    private <T> T drive(CompletableFuture<T> answer) {
+        return ServerFixture.drive(engine, answer);
+    }
+
+    private void accept(CompletableFuture<EngineAnswer> answer) {
+        assertInstanceOf(EngineAnswer.Accepted.class, drive(answer));
+    }
+
+    private Acls.Issued issue(AclToken.Spec spec, Duration ttl) {
+        Acls.Issued issued = drive(acls.createToken(spec, ttl));
+        assertInstanceOf(EngineAnswer.Accepted.class, issued.answer());
+        assertFalse(issued.toString().contains(issued.secret()));
+        return issued;
+    }
+
+    private Engine holderOf(AclRule... rules) {
+        String name = UUID.randomUUID().toString();
+        accept(acls.putPolicy(AclPolicy.of(name, rules)));
+        return engine.withToken(
+                issue(AclToken.Spec.client("", name), Duration.ZERO).secret());
+    }
+
+    @Test
+    void aTokenActsOnlyWithItsCapabilitiesAndInItsNamespace() {
+        Engine submitter = holderOf(AclRule.of(Scope.NAMESPACE, "def*", "read", Capability.SUBMIT_JOB));
+        Engine scaler = holderOf(AclRule.of(Scope.NAMESPACE, "default", "scale"));
+        Engine neighbour = holderOf(AclRule.of(Scope.NAMESPACE, "other", "write"), AclRule.of(Scope.NODE, "write"));
+
+        assertEquals(DENIED, drive(neighbour.submit(JOB)));
+        assertEquals(DENIED, drive(scaler.submit(JOB)));
+        accept(submitter.submit(JOB));
+        assertEquals(drive(engine.settled(JOB.key())), drive(scaler.settled(JOB.key())));
+        assertTrue(neighbour.settled(JOB.key()).isCompletedExceptionally());
+        assertThrows(SecurityException.class, submitter::view);
+
+        assertEquals(DENIED, drive(submitter.setEligibility("n1", NodeRow.Eligibility.INELIGIBLE)));
+        accept(neighbour.setEligibility("n1", NodeRow.Eligibility.INELIGIBLE));
+        assertEquals(DENIED, drive(scaler.stop(JOB.key())));
+        accept(submitter.stop(JOB.key(), true));
+    }
+
+    @Test
+    void aTokenFollowsItsRoleAndEndsWithItsDeletion() {
+        AclRole role = new AclRole(UUID.randomUUID().toString(), "ops", "", List.of("write"));
+        assertEquals(new EngineAnswer.Refused("cannot find policy write"), drive(acls.putRole(role)));
+        accept(acls.putPolicy(AclPolicy.of("write", AclRule.of(Scope.NAMESPACE, "*", "write"))));
+        accept(acls.putRole(role));
+        assertEquals(
+                new EngineAnswer.Refused("role with name ops already exists"),
+                drive(acls.putRole(new AclRole(UUID.randomUUID().toString(), "ops", "", List.of("write")))));
+        AclToken.Spec spec = new AclToken.Spec("ci", false, false, List.of(), List.of(role.id()));
+        Acls.Issued issued = issue(spec, Duration.ZERO);
+        Engine holder = engine.withToken(issued.secret());
+        accept(holder.submit(JOB));
+        assertEquals(DENIED, drive(engine.withToken(issued.accessorId()).submit(JOB)));
+        assertInstanceOf(EngineAnswer.Refused.class, drive(acls.updateToken(issued.accessorId(), spec.global())));
+
+        accept(acls.deleteRole(role.id()));
+        assertEquals(DENIED, drive(holder.submit(JOB)));
+        accept(acls.updateToken(issued.accessorId(), AclToken.Spec.management("ci")));
+        accept(holder.submit(JOB));
+        assertEquals(1, holder.acls().tokens().size());
+        accept(acls.deleteToken(issued.accessorId()));
+        assertEquals(DENIED, drive(holder.submit(JOB)));
+        assertEquals(Rights.Status.UNKNOWN, holder.acls().rights().status());
+    }
+
+    @Test
+    void aJobOfSeveralRegionsNeedsAGlobalToken() {
+        Engine local = engine.withToken(
+                issue(AclToken.Spec.management("local"), Duration.ZERO).secret());
+        assertEquals(DENIED, drive(local.submit(ServerFixture.twoRegionJob(JOB.key()))));
+    }
+
+    @Test
+    void onlyARequestWithoutASecretHasTheAnonymousPolicy() {
+        accept(acls.putPolicy(AclPolicy.of(AclPolicy.ANONYMOUS, AclRule.of(Scope.NAMESPACE, "*", "write"))));
+        accept(engine.withToken("").submit(JOB));
+        assertEquals(DENIED, drive(engine.withToken("wrong").submit(JOB)));
+        assertEquals(DENIED, drive(holderOf().submit(JOB)));
+    }
+
+    @Test
+    void anExpiredTokenIsRefusedAndThenCollected() {
+        Acls.Issued lasting = issue(AclToken.Spec.management("lasting"), Duration.ofHours(1));
+        Engine holder = engine.withToken(
+                issue(AclToken.Spec.management("brief"), Duration.ofMillis(1)).secret());
+        Eventually.holds("it has expired", () -> holder.acls().rights().status() == Rights.Status.EXPIRED);
+        assertEquals(DENIED, drive(holder.submit(JOB)));
+        Eventually.holds("it is collected", () -> {
+            engine.collect();
+            drive(engine.register(ServerFixture.node("n1")));
+            return acls.tokens().size() == 1;
+        });
+        assertEquals(lasting.accessorId(), acls.tokens().get(0).accessorId());
+    }
+
+    /** Finds the methods by reflection, so that a new one cannot forget its check. */
+    @Test
+    void everyMethodRefusesATokenWithoutRights() throws Exception {
+        accept(engine.submit(JOB));
+        AllocationId allocation =
+                drive(engine.settled(JOB.key())).running().get(0).id();
+        Map<Class<?>, Object> arguments = new HashMap<>();
+        List.of(
+                        "n1",
+                        JOB,
+                        JOB.key(),
+                        allocation,
+                        ServerFixture.node("n2"),
+                        new String[0],
+                        new byte[0],
+                        Duration.ofHours(1),
+                        Allocation.Health.HEALTHY,
+                        NodeRow.Eligibility.INELIGIBLE,
+                        SchedulerConfig.DEFAULT,
+                        ReservationConfig.OFF,
+                        NodePool.of("pool"),
+                        DrainSpec.atOnce(),
+                        AclPolicy.of("p"),
+                        AclToken.Spec.management(""),
+                        new AclRole(UUID.randomUUID().toString(), "r", "", List.of("p")),
+                        QuotaLimit.NONE,
+                        new Member(2, "127.0.0.1", 4647),
+                        new AnyRecords(new Random(1)).next(Volume.class))
+                .forEach(value -> arguments.put(value.getClass(), value));
+        arguments.putAll(Map.of(
+                int.class,
+                1,
+                long.class,
+                0L,
+                boolean.class,
+                true,
+                SortedMap.class,
+                new TreeMap<>(),
+                Consumer.class,
+                (Consumer<Object>) change -> {},
+                Executor.class,
+                (Executor) Runnable::run));
+        Engine holder = holderOf();
+        Set<String> harmless = Set.of("acls", "rights", "withToken", "close", "heartbeatTtlMs", "findCollected");
+        List<String> allowed = new ArrayList<>();
+        for (Class<?> type : List.of(Engine.class, Acls.class)) {
+            for (Method method : type.getMethods()) {
+                if (!Modifier.isStatic(method.getModifiers()) && !harmless.contains(method.getName())) {
+                    arguments.put(
+                            List.class,
+                            method.getName().equals("register") ? List.of(ServerFixture.node("n2")) : List.of());
+                    Object[] values = Arrays.stream(method.getParameterTypes())
+                            .map(arguments::get)
+                            .toArray();
+                    if (!isDenied(type == Acls.class ? holder.acls() : holder, method, values)) {
+                        allowed.add(method.toString());
+                    }
+                }
+            }
+        }
+        assertEquals(List.of(), allowed);
+        holder.close();
+        accept(engine.stop(JOB.key()));
+    }
+
+    private boolean isDenied(Object target, Method method, Object[] arguments) throws IllegalAccessException {
+        Object result;
+        try {
+            result = method.invoke(target, arguments);
+        } catch (InvocationTargetException thrown) {
+            return thrown.getCause() instanceof SecurityException;
+        }
+        if (result instanceof CompletableFuture<?> future) {
+            result = drive(future.handle((value, fault) -> fault == null ? value : fault));
+        }
+        if (result instanceof Throwable fault) {
+            return fault instanceof SecurityException || fault.getCause() instanceof SecurityException;
+        }
+        return DENIED.equals(result)
+                || DryRun.refused("Permission denied").equals(result)
+                || (result instanceof Launch launch && DENIED.equals(launch.answer()))
+                || (result instanceof Acls.Issued issued && DENIED.equals(issued.answer()));
+    }
+}
