@@ -4,6 +4,7 @@ import dev.steppe.cli.agent.AgentCommand;
 import dev.steppe.cli.agent.ConfigCommand;
 import dev.steppe.cli.agent.LogCommand;
 import dev.steppe.cli.agent.TlsCommand;
+import dev.steppe.cli.operator.AclCommands;
 import dev.steppe.cli.operator.CommandGroup;
 import dev.steppe.cli.operator.StatusCommand;
 import dev.steppe.cli.tools.DemoCommand;
@@ -72,6 +73,7 @@ public final class SteppeMain implements Runnable {
             CommandGroup.Rollouts.class,
             CommandGroup.Variables.class,
             CommandGroup.Evaluations.class,
+            AclCommands.class,
             CommandGroup.Servers.class,
             CommandGroup.Operators.class,
             CommandGroup.Systems.class,

@@ -35,6 +35,17 @@ public final class DurationText {
         return fits ? nanos.setScale(0, RoundingMode.DOWN).longValueExact() : -1;
     }
 
+    /** A duration of zero or more milliseconds as Go writes it, such as {@code 1h0m0s} or {@code 1.5s}. */
+    public static String ofMillis(long durationMs) {
+        if (durationMs > 0 && durationMs < 1_000) {
+            return durationMs + "ms";
+        }
+        long minutes = durationMs / 60_000;
+        String seconds =
+                BigDecimal.valueOf(durationMs % 60_000, 3).stripTrailingZeros().toPlainString();
+        return (minutes < 60 ? "" : minutes / 60 + "h") + (minutes == 0 ? "" : minutes % 60 + "m") + seconds + "s";
+    }
+
     private static int endOf(String text, int start, boolean ofAmount) {
         int end = start;
         while (end < text.length() && AMOUNT.indexOf(text.charAt(end)) >= 0 == ofAmount) {

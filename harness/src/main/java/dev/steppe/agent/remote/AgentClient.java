@@ -42,6 +42,7 @@ public final class AgentClient {
     /** How an agent answers if it does not know the region. */
     private static final String NO_REGION = "No path to region";
 
+    private static final String TOKEN_HEADER = "X-Nomad-Token";
     private static final String BULLET = "\t* ";
     private static final int ERROR_MAX_BYTES = 1 << 20;
 
@@ -49,8 +50,10 @@ public final class AgentClient {
     private final URI address;
     private final String region;
     private final String namespace;
+    private final String secret;
 
-    private AgentClient(HttpClient http, URI address, String region, String namespace) {
+    private AgentClient(HttpClient http, URI address, String region, String namespace, String secret) {
+        this.secret = secret;
         this.http = http;
         this.address = address;
         this.region = region;
@@ -86,7 +89,7 @@ public final class AgentClient {
         if (scheme.equals("https")) {
             http.sslContext(tls.context());
         }
-        return new AgentClient(http.build(), parsed, region, namespace);
+        return new AgentClient(http.build(), parsed, region, namespace, "");
     }
 
     private static OperatingFault noAddress(String address) {
@@ -95,12 +98,23 @@ public final class AgentClient {
 
     /** The same agent, asked about another region. */
     public AgentClient inRegion(String other) {
-        return new AgentClient(http, address, other, namespace);
+        return new AgentClient(http, address, other, namespace, secret);
     }
 
     /** The same agent, asked about this namespace unless one was chosen. */
     public AgentClient withDefaultNamespace(String other) {
-        return namespace.isEmpty() ? new AgentClient(http, address, region, other) : this;
+        return namespace.isEmpty() ? new AgentClient(http, address, region, other, secret) : this;
+    }
+
+    /** The same agent, with the secret of an ACL token in each request; empty = none. */
+    public AgentClient withToken(String newSecret) throws OperatingFault {
+        String stripped = newSecret.strip();
+        // The HTTP client would refuse such a header with a message that quotes it.
+        if (!stripped.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
+            throw new OperatingFault(
+                    "the token has a character that no secret has: check --token, STEPPE_TOKEN and NOMAD_TOKEN");
+        }
+        return new AgentClient(http, address, region, namespace, stripped);
     }
 
     /** The region that was chosen; empty = the agent's. */
@@ -169,9 +183,8 @@ public final class AgentClient {
             throw new OperatingFault(file + " is no file that can be read: check its name and permissions");
         }
         try {
-            HttpResponse<InputStream> response = send(HttpRequest.newBuilder(uri(path))
-                    .PUT(BodyPublishers.ofFile(file))
-                    .build());
+            HttpResponse<InputStream> response =
+                    send(request(path).PUT(BodyPublishers.ofFile(file)).build());
             if (response.statusCode() != HTTP_OK) {
                 throw refusal(response, "PUT " + path);
             }
@@ -186,7 +199,8 @@ public final class AgentClient {
     public WebSocket connect(String path, WebSocket.Listener listener) throws OperatingFault, InterruptedException {
         String target = uri(path).toString().replaceFirst("^http", "ws");
         try {
-            return http.newWebSocketBuilder()
+            WebSocket.Builder builder = http.newWebSocketBuilder();
+            return (secret.isEmpty() ? builder : builder.header(TOKEN_HEADER, secret))
                     .connectTimeout(CONNECT_MAX)
                     .buildAsync(URI.create(target), listener)
                     .get();
@@ -209,9 +223,13 @@ public final class AgentClient {
         return URI.create(address + (namespace.isEmpty() ? whole : with(whole, "namespace=" + encoded(namespace))));
     }
 
+    private HttpRequest.Builder request(String path) {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(uri(path));
+        return secret.isEmpty() ? builder : builder.header(TOKEN_HEADER, secret);
+    }
+
     private HttpRequest.Builder request(String method, String path, @Nullable String body) {
-        return HttpRequest.newBuilder(uri(path))
-                .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+        return request(path).method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
     }
 
     private Reply exchange(String method, String path, @Nullable String body, Duration patience)

@@ -50,6 +50,14 @@ abstract class RemoteCommand implements Callable<Integer> {
     private String namespace = "";
 
     @Option(
+            names = {"--token", "-token"},
+            paramLabel = "SECRET",
+            description =
+                    "The secret of an ACL token. Default: STEPPE_TOKEN or NOMAD_TOKEN.")
+    private String token =
+            System.getenv().getOrDefault("STEPPE_TOKEN", System.getenv().getOrDefault("NOMAD_TOKEN", ""));
+
+    @Option(
             names = {"--verbose", "-verbose"},
             description = "Print whole ids.")
     private boolean isVerbose;
@@ -62,7 +70,7 @@ abstract class RemoteCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws OperatingFault, IOException, InterruptedException {
-        return ask(AgentClient.of(address, region, namespace, tls.files()));
+        return ask(AgentClient.of(address, region, namespace, tls.files()).withToken(token));
     }
 
     /** Asks the agent, prints the answer, and returns the exit code. */

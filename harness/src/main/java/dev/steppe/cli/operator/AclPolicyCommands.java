@@ -1,0 +1,105 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code steppe acl policy} */
+@Command(
+        name = "policy",
+        description = "Shows and changes ACL policies.",
+        subcommands = {
+            AclPolicyCommands.All.class,
+            AclPolicyCommands.Info.class,
+            AclPolicyCommands.Apply.class,
+            AclPolicyCommands.Delete.class
+        })
+final class AclPolicyCommands extends CommandGroup {
+    private static String path(String name) {
+        return "/v1/acl/policy/" + AgentClient.encoded(name);
+    }
+
+    /** {@code steppe acl policy list} */
+    @Command(name = "list", description = "Lists policies.")
+    static final class All extends RemoteCommand {
+
+        All() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+            JsonNode rows = agent.read("/v1/acl/policies");
+            print(root -> root.set("policies", rows), text -> AclCommands.table(text, rows, "Name", "Description"));
+            return 0;
+        }
+    }
+
+    /** {@code steppe acl policy info} */
+    @Command(name = "info", description = "Prints the rules of a policy.")
+    static final class Info extends RemoteCommand {
+        @Parameters(paramLabel = "POLICY", description = "Name of the policy.")
+        private String name = "";
+
+        Info() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+            JsonNode policy = agent.read(path(name));
+            print(
+                    root -> root.set("policy", policy),
+                    text -> policy.path("Rules").asText().lines().forEach(text::line));
+            return 0;
+        }
+    }
+
+    /** {@code steppe acl policy apply} */
+    @Command(name = "apply", description = "Creates or changes a policy.")
+    static final class Apply extends RemoteCommand {
+        @Parameters(index = "0", paramLabel = "POLICY", description = "Name of the policy.")
+        private String name = "";
+
+        @Parameters(index = "1", paramLabel = "FILE", description = "Its rules in HCL or JSON; - for standard input.")
+        private String file = "";
+
+        @Option(
+                names = {"--description", "-description"},
+                paramLabel = "TEXT",
+                description = "What the policy is for.")
+        private String description = "";
+
+        Apply() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+            agent.put(
+                    path(name),
+                    JsonNodeFactory.instance
+                            .objectNode()
+                            .put("Name", name)
+                            .put("Description", description)
+                            .put("Rules", AclCommands.read(file)));
+            print(root -> root.put("name", name), text -> text.line("policy " + name + " applied"));
+            return 0;
+        }
+    }
+
+    /** {@code steppe acl policy delete} */
+    @Command(name = "delete", description = "Deletes a policy.")
+    static final class Delete extends RemoteCommand {
+        @Parameters(paramLabel = "POLICY", description = "Name of the policy.")
+        private String name = "";
+
+        Delete() {}
+
+        @Override
+        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+            agent.delete(path(name));
+            print(root -> root.put("name", name), text -> text.line("policy " + name + " deleted"));
+            return 0;
+        }
+    }
+}
