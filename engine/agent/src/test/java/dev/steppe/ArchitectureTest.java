@@ -9,7 +9,7 @@ final class ArchitectureTest extends ArchitectureContract {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             access api budget client client.artifact client.driver client.fingerprint client.link
             client.session command der download fsm gateway hcl ip jobfile jobspec keyvalue model.config
-            model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
+            access model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
             model.refusal model.rollout model.time model.timetable model.volume pattern queue raft.api
             raft.log raft.quorum raft.recovery raft.storage raft.storage.file reconcile
             runtime server state text transport transport.tcp transport.tls
@@ -25,7 +25,7 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.filter   | IO | agent.http agent.object
             agent.state    | IO | agent.api agent.http agent.object agent.variable
             agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state
-            agent.routes   | IO | agent.api agent.filter agent.http agent.log agent.object agent.routing agent.snapshot agent.state agent.tls agent.variable
+            agent.routes   | IO | agent.api agent.config agent.filter agent.http agent.log agent.object agent.routing agent.snapshot agent.state agent.tls agent.variable
             agent.process  | IO | agent.config agent.log agent.routes agent.state agent.tls agent.variable
             """);
     }

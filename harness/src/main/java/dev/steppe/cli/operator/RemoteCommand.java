@@ -52,8 +52,7 @@ abstract class RemoteCommand implements Callable<Integer> {
     @Option(
             names = {"--token", "-token"},
             paramLabel = "SECRET",
-            description =
-                    "The secret of an ACL token. Default: STEPPE_TOKEN or NOMAD_TOKEN.")
+            description = "The secret of an ACL token. Default: STEPPE_TOKEN or NOMAD_TOKEN.")
     private String token =
             System.getenv().getOrDefault("STEPPE_TOKEN", System.getenv().getOrDefault("NOMAD_TOKEN", ""));
 

@@ -1,16 +1,23 @@
 package dev.steppe.agent.config;
 
+import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code acl} block of an agent.
  *
  * @param tokenMinTtlMs the shortest life of a token that expires
  * @param tokenMaxTtlMs the longest life of a token that expires
+ * @param resetFile with the reset index in it, it allows one more bootstrap; null = nothing does
  */
-public record AclConfig(Mode mode, long tokenMinTtlMs, long tokenMaxTtlMs) {
+public record AclConfig(
+        Mode mode,
+        long tokenMinTtlMs,
+        long tokenMaxTtlMs,
+        @Nullable Path resetFile) {
     /** Without an {@code acl} block. */
-    public static final AclConfig DEFAULT = new AclConfig(Mode.AS_REGION, 60_000, 86_400_000);
+    public static final AclConfig DEFAULT = new AclConfig(Mode.AS_REGION, 60_000, 86_400_000, null);
 
     /** The setting {@code enabled}. */
     public enum Mode {
@@ -25,7 +32,7 @@ public record AclConfig(Mode mode, long tokenMinTtlMs, long tokenMaxTtlMs) {
         return mode == Mode.ON || (mode == Mode.AS_REGION && regionHasAcls);
     }
 
-    static AclConfig read(ConfigSection section) {
+    static AclConfig read(ConfigSection section, Path directory) {
         boolean isOff = !section.flag("enabled", true);
         Mode mode = section.flag("enabled", false) ? Mode.ON : isOff ? Mode.OFF : Mode.AS_REGION;
         long minTtlMs = section.timeMs("token_min_expiration_ttl", DEFAULT.tokenMinTtlMs);
@@ -37,6 +44,7 @@ public record AclConfig(Mode mode, long tokenMinTtlMs, long tokenMaxTtlMs) {
             section.ignore(name, "a change of a token, policy or role takes effect at once");
         }
         section.ignore("replication_token", "regions identify each other by their certificates");
-        return new AclConfig(mode, minTtlMs, maxTtlMs);
+        return new AclConfig(
+                mode, minTtlMs, maxTtlMs, directory.resolve("server").resolve("acl-bootstrap-reset"));
     }
 }

@@ -145,7 +145,7 @@ public final class AgentConfigReader {
             sources.breach("the agent is neither a server nor a client: set server.enabled or client.enabled");
         }
         Limits limits = limits(root.section("limits"));
-        AclConfig acl = AclConfig.read(root.section("acl"));
+        AclConfig acl = AclConfig.read(root.section("acl"), Path.of(directory));
         System.Logger.Level logLevel = logLevel();
         for (String service : List.of("rpc", "serf")) {
             root.section("advertise")

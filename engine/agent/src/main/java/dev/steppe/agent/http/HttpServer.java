@@ -30,6 +30,7 @@ public interface HttpServer extends AutoCloseable {
      * @param origin page from which a browser sent it; null if it is no browser
      * @param host the host that the client asked for, with its port
      * @param isForwarded whether another agent has passed it on
+     * @param secret of its ACL token; empty if it has none
      */
     record Request(
             String method,
@@ -38,7 +39,16 @@ public interface HttpServer extends AutoCloseable {
             @Nullable String origin,
             String host,
             boolean isForwarded,
-            Content body) {}
+            String secret,
+            Content body) {
+        /** The header with the secret. */
+        static final String TOKEN_HEADER = "X-Nomad-Token";
+
+        @Override
+        public String toString() {
+            return method + " " + path;
+        }
+    }
 
     /** A whole answer. */
     record Answer(int status, String contentType, Map<String, String> headers, Content body) {

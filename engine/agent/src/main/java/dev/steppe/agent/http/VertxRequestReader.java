@@ -178,6 +178,19 @@ final class VertxRequestReader {
                 request.getHeader("Origin"),
                 String.valueOf(request.getHeader("Host")),
                 request.getHeader(HttpForwarder.HEADER) != null,
+                secret(),
                 content);
+    }
+
+    private String secret() {
+        String secret = request.getHeader(Request.TOKEN_HEADER);
+        if (secret != null && !secret.isEmpty()) {
+            return secret;
+        }
+        String authorization = String.valueOf(request.getHeader("Authorization"));
+        String scheme = "Bearer ";
+        return authorization.regionMatches(true, 0, scheme, 0, scheme.length())
+                ? authorization.substring(scheme.length()).strip()
+                : "";
     }
 }

@@ -61,7 +61,8 @@ public final class AgentProcess implements AutoCloseable {
                 started.tls(),
                 CertificateWatch.of(certificates(started), world.wallClock()::time),
                 started.limits().httpMax(),
-                started.limits().httpPerAddressMax());
+                started.limits().httpPerAddressMax(),
+                started.acl());
         ApiServer opened = new ApiServer(List.of(access), world.wallClock()::time, options);
         api = opened;
         machines.forEach(

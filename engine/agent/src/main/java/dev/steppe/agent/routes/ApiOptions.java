@@ -1,5 +1,6 @@
 package dev.steppe.agent.routes;
 
+import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.transport.tls.TlsConfig;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param connectionsPerAddressMax the same from one address
  */
 public record ApiOptions(
-        TlsConfig.@Nullable Pem tls, CertificateWatch certificates, int connectionsMax, int connectionsPerAddressMax) {
+        TlsConfig.@Nullable Pem tls,
+        CertificateWatch certificates,
+        int connectionsMax,
+        int connectionsPerAddressMax,
+        AclConfig acl) {
     /** Plaintext, with 20,000 connections, half of them from one address. */
-    public static final ApiOptions DEFAULT = new ApiOptions(null, CertificateWatch.NONE, 20_000, 10_000);
+    public static final ApiOptions DEFAULT =
+            new ApiOptions(null, CertificateWatch.NONE, 20_000, 10_000, AclConfig.DEFAULT);
 }

@@ -35,7 +35,8 @@ final class ApiRoutes {
             ScheduledExecutorService executor,
             ScheduledExecutorService files,
             LongSupplier wallClock,
-            CertificateWatch certificates) {
+            ApiOptions options) {
+        CertificateWatch certificates = options.certificates();
         Map<String, EventStreams> streams = new HashMap<>();
         for (String name : regions.names()) {
             EventStreams ofRegion = new EventStreams(regions.named(name), executor);
@@ -61,6 +62,10 @@ final class ApiRoutes {
         routes.addAll(NodePoolRoutes.routes());
         routes.addAll(NamespaceRoutes.routes());
         routes.addAll(QuotaRoutes.routes());
+        routes.addAll(AclPolicyRoutes.routes());
+        routes.addAll(AclRoleRoutes.routes());
+        routes.addAll(new AclLoginRoutes(options.acl(), wallClock).routes());
+        routes.addAll(new AclTokenRoutes(options.acl(), wallClock).routes());
         routes.addAll(VolumeRoutes.routes());
         routes.addAll(VolumeDirectories.routes());
         routes.addAll(SearchRoutes.routes());

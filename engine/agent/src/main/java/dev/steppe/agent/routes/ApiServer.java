@@ -91,6 +91,7 @@ public final class ApiServer implements AutoCloseable {
     private final RouteTable routes;
     private final OpenConnections connections;
     private final CertificateWatch certificates;
+    private final TokenCheck tokens;
     private final Map<String, VertxHttpServer> servers = new TreeMap<>();
 
     /** Follows the regions; nothing listens yet. {@code wallClock} in Unix milliseconds. */
@@ -102,6 +103,7 @@ public final class ApiServer implements AutoCloseable {
     public ApiServer(List<RegionAccess> accesses, LongSupplier wallClock, ApiOptions options) {
         tls = options.tls() == null ? null : new HttpTls(options.tls());
         certificates = options.certificates();
+        tokens = new TokenCheck(options.acl(), wallClock);
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
         forwarder = new HttpForwarder(loops, tls);
         reads = new StateReads(forwarder, (exchanges, work) -> compute(workers, exchanges, work));
@@ -120,7 +122,7 @@ public final class ApiServer implements AutoCloseable {
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
             }
         }
-        routes = ApiRoutes.table(regions, feeds, files, wallClock, certificates);
+        routes = ApiRoutes.table(regions, feeds, files, wallClock, options);
         repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
     }
 
@@ -170,7 +172,10 @@ public final class ApiServer implements AutoCloseable {
                 tls,
                 connections,
                 (request, exchange) -> {
-                    Answer known = isAllowed(request) ? StateReads.known(own, request) : null;
+                    Answer known = isAllowed(request)
+                                    && tokens.rights(own, request.secret()).isManagement()
+                            ? StateReads.known(own, request)
+                            : null;
                     if (known == null) {
                         if (workers.getQueue().size() > WORKERS) {
                             own.answers().onBacklog(System.nanoTime());
@@ -250,14 +255,16 @@ public final class ApiServer implements AutoCloseable {
                 forwarder.forward(address, request, exchange);
                 return;
             }
+            Region target = region.isEmpty() ? own : regions.named(region);
             Call call = new Call(
-                    region.isEmpty() ? own : regions.named(region),
+                    target,
                     regions,
                     match.parameters(),
                     query,
                     request.body(),
                     route.inputs(),
-                    passed.options());
+                    passed.options(),
+                    tokens.admit(route, target, request.secret()));
             boolean isOfTask = route.path().startsWith(ApiPaths.CLIENT);
             if (!isOfTask
                     && !ApiRoutes.isOfAgent(route)

@@ -88,7 +88,8 @@ final class ExecRoute {
                 query,
                 ofJob.body(),
                 ofJob.inputs(),
-                ofJob.options());
+                ofJob.options(),
+                ofJob.caller());
         String address = TaskRoutes.remoteAddress(call);
         if (!address.isEmpty()) {
             throw new ServedElsewhere(address);

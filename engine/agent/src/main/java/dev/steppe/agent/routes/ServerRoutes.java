@@ -11,6 +11,7 @@ import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.jobspec.NomadVersion;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.JobType;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.quorum.Membership;
@@ -112,7 +113,7 @@ final class ServerRoutes {
         config.put("Datacenter", places.datacenter());
         config.put("NodeName", places.name().isEmpty() ? "server-" + status.memberId() : places.name());
         config.putObject("Version").put("Version", NomadVersion.API_VERSION);
-        config.putObject("ACL").put("Enabled", false);
+        config.putObject("ACL").put("Enabled", call.rights().status() != Rights.Status.DISABLED);
         config.putObject("UI").put("Enabled", false).put("ShowCLIHints", false); // There is no web page to point to.
         config.putObject("Server")
                 .put("Enabled", true)

@@ -1,6 +1,5 @@
 package dev.steppe.agent.routes;
 
-import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 
@@ -33,6 +32,7 @@ final class UnservedRoutes {
             new Family("/v1/plugin", "this request for a plugin"),
             new Family("/v1/service", SERVICES),
             new Family("/v1/scaling/", "scaling policies"),
+            new Family("/v1/acl/", "auth methods, binding rules and workload identities"),
             new Family("/v1/sentinel/", "Sentinel policies"),
             new Family("/v1/recommendation", "recommendations"),
             new Family("/v1/agent/", "this request to an agent"),
@@ -73,9 +73,6 @@ final class UnservedRoutes {
 
     /** The response for a path that has no route at all. */
     static HttpServer.Answer response(String path) {
-        if (path.startsWith("/v1/acl/")) {
-            return Answer.text(BAD_REQUEST, "ACL support disabled"); // As Nomad without ACLs; tools match on it.
-        }
         for (Family family : FAMILIES) {
             if (path.startsWith(family.prefix())) {
                 return notServed(family.feature());

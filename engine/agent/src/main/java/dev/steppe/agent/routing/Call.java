@@ -11,6 +11,7 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Regions;
 import dev.steppe.jobspec.Jackson;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.JobKey;
 import java.io.IOException;
 import java.util.Map;
@@ -33,7 +34,13 @@ public record Call(
         Query query,
         Content body,
         Inputs inputs,
-        JsonNode options) {
+        JsonNode options,
+        Caller caller) {
+
+    /** What the sender may do. */
+    public Rights rights() {
+        return caller.rights();
+    }
 
     /** The value of a parameter in the path. */
     public String path(String name) {

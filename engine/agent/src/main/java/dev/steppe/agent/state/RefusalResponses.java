@@ -172,6 +172,9 @@ public final class RefusalResponses {
             case VARIABLE_NAMESPACE_MISSING, VOLUME_NAMESPACE_MISSING ->
                 new RequestRefused(BAD_REQUEST, refusal.message(ids));
 
+            // ACLs
+            case ACL_INVALID -> new RequestRefused(BAD_REQUEST, refusal.message(ids));
+
             // Quotas
             case NAMESPACE_QUOTA_MISSING ->
                 words(ERROR, "namespace \"{namespace}\" using non-existent quota \"{quota}\"");

@@ -62,7 +62,7 @@ final class RouteInputsTest {
         FeedExecutor executor = new FeedExecutor();
         try {
             Regions none = new Regions(List.of(), new HttpForwarder(loops, null), false);
-            table = ApiRoutes.table(none, executor, executor, () -> 0, ApiOptions.DEFAULT.certificates());
+            table = ApiRoutes.table(none, executor, executor, () -> 0, ApiOptions.DEFAULT);
         } finally {
             executor.shutdownNow();
             VertxHttpServer.close(loops);

@@ -1,0 +1,183 @@
+package dev.steppe.agent.routes;
+
+import dev.steppe.agent.config.AclConfig;
+import dev.steppe.agent.object.ApiAclToken;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Description;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.Region.Attempt;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.KeyValueTable.Row;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.OneTimeToken;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.state.StateView;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The ways to a secret without a management token: bootstrap and one-time tokens. There are no auth methods. */
+final class AclLoginRoutes {
+    private final @Nullable Path resetFile;
+    private final LongSupplier wallClock;
+
+    AclLoginRoutes(AclConfig config, LongSupplier wallClock) {
+        this.resetFile = config.resetFile();
+        this.wallClock = wallClock;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.write(
+                                "PUT",
+                                "/v1/acl/bootstrap",
+                                "creates the first management token",
+                                ApiAclToken.class,
+                                this::bootstrap)
+                        .reading(Field.text("BootstrapSecret")),
+                Route.write(
+                        "PUT",
+                        "/v1/acl/token/onetime",
+                        "creates a one-time token for the token of the request",
+                        ApiAclToken.OneTimeCreated.class,
+                        this::createOneTime),
+                Route.write(
+                                "PUT",
+                                "/v1/acl/token/onetime/exchange",
+                                "exchanges a one-time token for its token",
+                                ApiAclToken.Exchanged.class,
+                                this::exchange)
+                        .reading(Field.text("OneTimeSecretID")),
+                Route.read(
+                        "/v1/acl/auth-methods",
+                        "lists auth methods: there are none",
+                        Object[].class,
+                        (call, state) -> none(state, AclRequests.rights(call).status() != Rights.Status.UNKNOWN)),
+                Route.read(
+                        "/v1/acl/binding-rules",
+                        "lists binding rules: there are none",
+                        Object[].class,
+                        (call, state) -> none(state, AclRequests.rights(call).isManagement())));
+    }
+
+    private static Found none(RegionState state, boolean isAllowed) {
+        AclRequests.require(isAllowed);
+        return Found.of(state, () -> ApiJson.tree(List.of()), Table.KEY_VALUES);
+    }
+
+    private CompletionStage<Written> bootstrap(Call call) {
+        AclRequests.rights(call);
+        String given =
+                call.body().bytes().length == 0 ? "" : new Description(call.secretJson()).text("BootstrapSecret");
+        String secret = given.isEmpty() ? UUID.randomUUID().toString() : given;
+        AclRequests.check(Secrets.isUuid(secret) ? "" : "invalid acl token");
+        AclToken token = new AclToken(
+                UUID.randomUUID().toString(),
+                Secrets.hash(secret),
+                AclToken.Spec.management("Bootstrap Token").global(),
+                wallClock.getAsLong(),
+                0);
+        return AclRequests.write(call, view -> {
+                    KeyValue done = AclTables.BOOTSTRAP.stored(view, "");
+                    long resetIndex = done == null ? firstTokenIndex(view) : done.modifyIndex();
+                    AclRequests.check(
+                            resetIndex == 0 || isReset(resetIndex)
+                                    ? ""
+                                    : "ACL bootstrap already done (reset index: " + resetIndex + ")");
+                    return List.of(
+                            AclTables.BOOTSTRAP.put("", token.accessorId(), done == null ? 0 : resetIndex),
+                            AclTables.TOKENS.put(token.accessorId(), token, 0));
+                })
+                .thenApply(attempt -> AclTokenRoutes.written(attempt, token.accessorId(), secret));
+    }
+
+    /** Tokens that were not made by a bootstrap here, such as copies, end it as well; 0 if there are none. */
+    private static long firstTokenIndex(StateView view) {
+        List<KeyValue> first = view.keyValues(AclTables.TOKENS.prefix(), "", 1);
+        return first.isEmpty() ? 0 : first.get(0).createIndex();
+    }
+
+    private boolean isReset(long resetIndex) {
+        try {
+            return resetFile != null && Files.readString(resetFile).strip().equals(Long.toString(resetIndex));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /** Replaces the token's earlier one-time token, so that no token can fill the table. */
+    private CompletionStage<Written> createOneTime(Call call) {
+        AclToken own = AclRequests.validRights(call).token();
+        if (own == null) {
+            throw AclRequests.denied();
+        }
+        String oneTimeSecret = UUID.randomUUID().toString();
+        OneTimeToken oneTime = new OneTimeToken(
+                own.accessorId(),
+                Secrets.seal(call.caller().secret(), oneTimeSecret),
+                wallClock.getAsLong() + OneTimeToken.TTL_MS);
+        return AclRequests.write(call, view -> {
+                    List<Write> writes = new ArrayList<>();
+                    writes.add(AclTables.ONE_TIME_TOKENS.put(Secrets.hash(oneTimeSecret), oneTime, 0));
+                    AclRequests.rows(AclTables.ONE_TIME_TOKENS, view, "")
+                            .filter(row -> row.value().accessorId().equals(own.accessorId()))
+                            .forEach(row -> writes.add(AclTables.ONE_TIME_TOKENS.delete(row.key(), Command.ANY_INDEX)));
+                    return writes;
+                })
+                .thenApply(attempt -> {
+                    long index = attempt.index();
+                    String expiresAt =
+                            Instant.ofEpochMilli(oneTime.expirationTimeMs()).toString();
+                    ApiAclToken.OneTime created =
+                            new ApiAclToken.OneTime(oneTimeSecret, own.accessorId(), expiresAt, index, index);
+                    return new Written(index, ApiJson.tree(new ApiAclToken.OneTimeCreated(index, created)));
+                });
+    }
+
+    /** Of requests that race, only the one that deletes the row gets the secret. */
+    private CompletionStage<Written> exchange(Call call) {
+        AclRequests.rights(call);
+        String oneTimeSecret = new Description(call.secretJson()).text("OneTimeSecretID");
+        return call.region().newestState().thenCompose(state -> {
+            Row<String, OneTimeToken> row = AclTables.ONE_TIME_TOKENS.get(state.view(), Secrets.hash(oneTimeSecret));
+            if (row == null || row.value().expirationTimeMs() <= wallClock.getAsLong()) {
+                throw AclRequests.denied();
+            }
+            return call.region()
+                    .write(AclTables.ONE_TIME_TOKENS.delete(row.key(), row.modifyIndex()))
+                    .thenApply(attempt ->
+                            exchanged(attempt, Secrets.unseal(row.value().sealedSecret(), oneTimeSecret)));
+        });
+    }
+
+    private Written exchanged(Attempt attempt, String secret) {
+        StateView view = attempt.state().view();
+        Rights rights = AclTables.rightsOfHash(view, Secrets.hash(secret)).at(wallClock.getAsLong());
+        AclRequests.require(attempt.isWritten() && rights.status() == Rights.Status.VALID);
+        Row<String, AclToken> row = AclRequests.written(
+                AclTables.TOKENS,
+                attempt,
+                Objects.requireNonNull(rights.token()).accessorId());
+        return new Written(
+                attempt.index(),
+                ApiJson.tree(new ApiAclToken.Exchanged(attempt.index(), ApiAclToken.of(row, view, secret))));
+    }
+}

@@ -1,0 +1,118 @@
+package dev.steppe.agent.routes;
+
+import dev.steppe.agent.object.ApiAclPolicy;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Description;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.Listing;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.KeyValueTable.Row;
+import dev.steppe.model.acl.AclPolicy;
+import dev.steppe.model.acl.Rights;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Routes of ACL policies. A client token sees only its own. */
+final class AclPolicyRoutes {
+    private static final String POLICY = "/v1/acl/policy/{name}";
+    private static final List<Field> FIELDS = List.of(
+            Field.text("Name"),
+            Field.text("Description"),
+            Field.text("Rules"),
+            Field.object("JobACL"),
+            Field.computed("RulesJSON"),
+            Field.computed("Hash"),
+            Field.computed("CreateIndex"),
+            Field.computed("ModifyIndex"));
+
+    private AclPolicyRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.read(
+                                "/v1/acl/policies",
+                                "lists ACL policies",
+                                ApiAclPolicy.Stub[].class,
+                                (call, state) -> list(call, state, call.rights().isManagement()))
+                        .with(AclRequests.LISTING),
+                Route.read(
+                        "/v1/acl/policy/self",
+                        "lists the policies of the request's token",
+                        ApiAclPolicy.Stub[].class,
+                        (call, state) -> list(call, state, false)),
+                Route.read(POLICY, "shows an ACL policy", ApiAclPolicy.class, AclPolicyRoutes::show),
+                Route.write("PUT", POLICY, "creates or changes an ACL policy", "", AclPolicyRoutes::put)
+                        .reading(FIELDS),
+                Route.write("DELETE", POLICY, "deletes an ACL policy", "", AclPolicyRoutes::delete));
+    }
+
+    private static Found list(Call call, RegionState state, boolean showsAll) {
+        List<String> own = AclRequests.validRights(call).policies();
+        return Found.list(
+                state,
+                () -> Listing.<Row<String, AclPolicy>>of(
+                                ApiAclPolicy.Stub.class, Row::key, row -> ApiJson.tree(ApiAclPolicy.Stub.of(row)))
+                        .write(
+                                AclRequests.rows(
+                                                AclTables.POLICIES,
+                                                state.view(),
+                                                call.query().text("prefix"))
+                                        .filter(row -> showsAll || own.contains(row.key())),
+                                call.query()),
+                Table.KEY_VALUES);
+    }
+
+    private static Found show(Call call, RegionState state) {
+        Rights rights = AclRequests.validRights(call);
+        String name = call.path("name");
+        AclRequests.require(rights.isManagement() || rights.policies().contains(name));
+        Row<String, AclPolicy> row = AclTables.POLICIES.get(state.view(), name);
+        return row == null
+                ? Found.nothing(state, Table.KEY_VALUES, "ACL policy not found")
+                : Found.ofKey(
+                        AclTables.POLICIES.storedKey(name),
+                        row.modifyIndex(),
+                        () -> ApiJson.tree(ApiAclPolicy.of(row)));
+    }
+
+    private static CompletionStage<Written> put(Call call) {
+        AclRequests.requireManagement(call);
+        Description body = new Description(call.json());
+        String name = call.path("name");
+        AclRequests.check(body.text("Name").equals(name) ? "" : "ACL policy name does not match request path");
+        boolean isForWorkload = body.json()
+                .path("JobACL")
+                .valueStream()
+                .anyMatch(field -> !field.asText("").isEmpty());
+        AclRequests.check(
+                isForWorkload
+                        ? "JobACL is set, but tasks have no workload identities: give the task a token instead"
+                        : "");
+        AclPolicyText text = AclPolicyText.parse(body.text("Rules"));
+        AclRequests.check(
+                "policy",
+                text.problems().isEmpty()
+                        ? ""
+                        : "failed to parse rules: " + text.problems().get(0));
+        AclPolicy policy = new AclPolicy(name, body.text("Description"), body.text("Rules"), text.rules());
+        AclRequests.check("policy", policy.violation());
+        return write(call, AclTables.POLICIES.put(name, policy, Command.ANY_INDEX));
+    }
+
+    private static CompletionStage<Written> delete(Call call) {
+        AclRequests.requireManagement(call);
+        return write(call, AclTables.POLICIES.delete(call.path("name"), Command.ANY_INDEX));
+    }
+
+    private static CompletionStage<Written> write(Call call, Write write) {
+        return call.region().write(write).thenApply(attempt -> new Written(attempt.index(), null));
+    }
+}

@@ -1,0 +1,107 @@
+package dev.steppe.agent.routes;
+
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.CONFLICT;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
+
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.state.Region.Attempt;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.KeyValueTable.Row;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.state.StateView;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** What the routes of policies, roles and tokens share. */
+final class AclRequests {
+    static final String[] LISTING = {"prefix", "filter", "per_page", "next_token", "reverse"};
+
+    private AclRequests() {}
+
+    /** The rights of the request, whatever their status; refuses the request if ACLs are off. */
+    static Rights rights(Call call) {
+        Rights rights = call.rights();
+        if (rights.status() == Rights.Status.DISABLED) {
+            throw new RequestRefused(BAD_REQUEST, "ACL support disabled"); // Tools match on these words.
+        }
+        return rights;
+    }
+
+    /** The same, but an unknown or expired token is refused as well. */
+    static Rights validRights(Call call) {
+        Rights rights = rights(call);
+        require(rights.status() == Rights.Status.VALID || rights.status() == Rights.Status.ANONYMOUS);
+        return rights;
+    }
+
+    static void requireManagement(Call call) {
+        require(rights(call).isManagement());
+    }
+
+    static void require(boolean isAllowed) {
+        if (!isAllowed) {
+            throw denied();
+        }
+    }
+
+    static RequestRefused denied() {
+        return new RequestRefused(FORBIDDEN, "Permission denied");
+    }
+
+    /** Refuses the request unless {@code violation} is empty. */
+    static void check(String violation) {
+        if (!violation.isEmpty()) {
+            throw new RequestRefused(BAD_REQUEST, violation);
+        }
+    }
+
+    /** The same in the words of Nomad, which numbers the objects of a request. */
+    static void check(String kind, String violation) {
+        check(
+                violation.isEmpty()
+                        ? ""
+                        : kind + " 0 invalid: "
+                                + RequestRefused.of(BAD_REQUEST, List.of(violation))
+                                        .getMessage());
+    }
+
+    /** Commits the writes that {@code change} derives from a state with everything that was committed before. */
+    static CompletionStage<Attempt> write(Call call, Function<StateView, List<Write>> change) {
+        return call.region()
+                .newestState()
+                .thenCompose(
+                        state -> call.region().write(change.apply(state.view()).toArray(Write[]::new)))
+                .thenApply(attempt -> {
+                    if (!attempt.isWritten()) {
+                        throw changedMeanwhile();
+                    }
+                    return attempt;
+                });
+    }
+
+    /** The row that a request has written. */
+    static <V> Row<String, V> written(KeyValueTable<String, V> table, Attempt attempt, String key) {
+        Row<String, V> row = table.get(attempt.state().view(), key);
+        if (row == null) {
+            throw changedMeanwhile();
+        }
+        return row;
+    }
+
+    private static RequestRefused changedMeanwhile() {
+        return new RequestRefused(CONFLICT, "another request has changed the same object meanwhile: try again");
+    }
+
+    /** The rows whose keys begin with {@code prefix}, in order. */
+    static <V> Stream<Row<String, V>> rows(KeyValueTable<String, V> table, StateView view, String prefix) {
+        return table.keys(view).stream()
+                .filter(key -> key.startsWith(prefix))
+                .map(key -> Objects.requireNonNull(table.get(view, key)));
+    }
+}
