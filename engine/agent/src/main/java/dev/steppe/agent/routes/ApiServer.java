@@ -224,15 +224,19 @@ public final class ApiServer implements AutoCloseable {
         return tls == null ? LoopbackGuard.isAllowed(request) : request.origin() == null;
     }
 
+    private void requireAllowed(Request request) {
+        if (!isAllowed(request)) {
+            throw new RequestRefused(
+                    FORBIDDEN,
+                    tls == null
+                            ? "only programs on this machine may use this address"
+                            : "web pages may not use this address");
+        }
+    }
+
     private void handle(Region own, Request request, Exchange exchange) {
         try {
-            if (!isAllowed(request)) {
-                throw new RequestRefused(
-                        FORBIDDEN,
-                        tls == null
-                                ? "only programs on this machine may use this address"
-                                : "web pages may not use this address");
-            }
+            requireAllowed(request);
             RouteTable.Match match = routes.find(request.method(), request.path());
             Route route = match.route();
             if (route == null) {

@@ -31,7 +31,7 @@ public record Inputs(List<String> parameters, List<Field> fields) {
     static final List<Field> COMMON_FIELDS = List.of(
             Field.ofQuery("Region", "region"),
             NAMESPACE,
-            Field.inert("SecretID", "without ACLs, every request is permitted"));
+            Field.inert("SecretID", "the token is read from the headers only"));
 
     Inputs withParameters(List<String> more) {
         return new Inputs(Stream.concat(parameters.stream(), more.stream()).toList(), fields);
