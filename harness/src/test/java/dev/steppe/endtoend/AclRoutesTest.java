@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.dev.SchemaCheck;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.waiting.Eventually;
@@ -62,6 +63,7 @@ final class AclRoutesTest {
             String secret = aTokenSeesOnlyWhatIsItsOwn();
             exchangesAOneTimeTokenOnce(secret);
             collectsAnExpiredToken();
+            respondsInTheFormsThatItDescribes();
             contents.put("metrics", send(200, "", "GET", "/v1/metrics", "").text());
             AgentClient operator = AgentClient.of(agent.address(), "", "").withToken(ROOT);
             try (InputStream snapshot = new GZIPInputStream(operator.open("/v1/operator/snapshot"))) {
@@ -160,6 +162,22 @@ final class AclRoutesTest {
             send(200, ROOT, "PUT", "/v1/system/gc", "");
             send(404, ROOT, "GET", "/v1/acl/token/" + token.path("AccessorID").asText(), "");
         });
+    }
+
+    private void respondsInTheFormsThatItDescribes() throws Exception {
+        JsonNode document = send(200, ROOT, "GET", "/v1/openapi.json", "").json();
+        SchemaCheck check = new SchemaCheck(document);
+        for (String route : List.of("policies", "policy/{name}", "roles", "tokens", "token/self")) {
+            String path = "/v1/acl/" + route;
+            JsonNode schema =
+                    document.path("paths").path(path).at("/get/responses/200/content/application~1json/schema");
+            assertFalse(schema.isMissingNode(), path);
+            check.check(
+                    path,
+                    send(200, ROOT, "GET", path.replace("{name}", "own"), "").json(),
+                    schema);
+        }
+        assertEquals(List.of(), check.breaches());
     }
 
     private String secretOf(JsonNode token) {

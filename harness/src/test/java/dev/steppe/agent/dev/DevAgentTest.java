@@ -477,6 +477,7 @@ final class DevAgentTest {
                     || path.contains("{pool}")
                     || path.equals("/v1/volume/csi/{id}") // Nothing registers CSI volumes over HTTP.
                     || path.equals("/v1/client/metadata") // Only a client keeps it, and these nodes are simulated.
+                    || path.startsWith("/v1/acl/") // ACLs are off here; AclRoutesTest checks their forms.
                     || path.startsWith("/v1/client/fs/")) {
                 continue;
             }

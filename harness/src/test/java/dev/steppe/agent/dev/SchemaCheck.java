@@ -8,21 +8,21 @@ import java.util.List;
  * Compares answers with the schemas of the API's own description. Stricter than the standard: a member that the schema
  * does not name is a breach, unless it allows others.
  */
-final class SchemaCheck {
+public final class SchemaCheck {
     private static final String REFERENCE = "#/components/schemas/";
 
     private final JsonNode schemas;
     private final List<String> breaches = new ArrayList<>();
 
-    SchemaCheck(JsonNode document) {
+    public SchemaCheck(JsonNode document) {
         schemas = document.path("components").path("schemas");
     }
 
-    List<String> breaches() {
+    public List<String> breaches() {
         return List.copyOf(breaches);
     }
 
-    void check(String at, JsonNode value, JsonNode schema) {
+    public void check(String at, JsonNode value, JsonNode schema) {
         if (schema.has("$ref")) {
             String name = schema.get("$ref").asText().substring(REFERENCE.length());
             if (schemas.has(name)) {
