@@ -8,21 +8,21 @@ import java.util.List;
  * Compares answers with the schemas of the API's own description. Stricter than the standard: a field that the schema
  * does not name is a violation, unless it allows others.
  */
-final class SchemaCheck {
+public final class SchemaCheck {
     private static final String REFERENCE = "#/components/schemas/";
 
     private final JsonNode schemas;
     private final List<String> violations = new ArrayList<>();
 
-    SchemaCheck(JsonNode document) {
+    public SchemaCheck(JsonNode document) {
         schemas = document.path("components").path("schemas");
     }
 
-    List<String> violations() {
+    public List<String> violations() {
         return List.copyOf(violations);
     }
 
-    void check(String at, JsonNode value, JsonNode schema) {
+    public void check(String at, JsonNode value, JsonNode schema) {
         if (schema.has("$ref")) {
             String name = schema.get("$ref").asText().substring(REFERENCE.length());
             if (schemas.has(name)) {

@@ -36,8 +36,8 @@ final class ApiRoutes {
             ScheduledExecutorService executor,
             ScheduledExecutorService files,
             LongSupplier wallClock,
-            CertificateWatch certificates) {
-
+            ApiOptions options) {
+        CertificateWatch certificates = options.certificates();
         List<Route> routes = new ArrayList<>();
         routes.addAll(JobReads.routes());
         routes.addAll(new JobWrites(wallClock).routes());
@@ -57,6 +57,10 @@ final class ApiRoutes {
         routes.addAll(NodePoolRoutes.routes());
         routes.addAll(NamespaceRoutes.routes());
         routes.addAll(QuotaRoutes.routes());
+        routes.addAll(AclPolicyRoutes.routes());
+        routes.addAll(AclRoleRoutes.routes());
+        routes.addAll(new AclLoginRoutes(options.acl(), wallClock).routes());
+        routes.addAll(new AclTokenRoutes(options.acl(), wallClock).routes());
         routes.addAll(VolumeRoutes.routes());
         routes.addAll(VolumeDirectories.routes());
         routes.addAll(SearchRoutes.routes());

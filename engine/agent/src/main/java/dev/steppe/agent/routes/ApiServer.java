@@ -93,6 +93,7 @@ public final class ApiServer implements AutoCloseable {
     private final RouteTable routes;
     private final OpenConnections connections;
     private final CertificateWatch certificates;
+    private final TokenCheck tokens;
     private final Map<String, VertxHttpServer> servers = new TreeMap<>();
 
     /** Follows the regions; nothing listens yet. {@code wallClock} in Unix milliseconds. */
@@ -104,6 +105,7 @@ public final class ApiServer implements AutoCloseable {
     public ApiServer(List<RegionAccess> accesses, LongSupplier wallClock, ApiOptions options) {
         tls = options.tls() == null ? null : new HttpTls(options.tls());
         certificates = options.certificates();
+        tokens = new TokenCheck(options.acl(), wallClock);
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
         forwarder = new HttpForwarder(loops, tls);
         reads = new ReadDispatcher(forwarder, (exchanges, work) -> compute(workers, exchanges, work));
@@ -122,7 +124,7 @@ public final class ApiServer implements AutoCloseable {
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
             }
         }
-        routes = ApiRoutes.table(regions, EventStreams.startAll(regions, feeds), feeds, files, wallClock, certificates);
+        routes = ApiRoutes.table(regions, EventStreams.startAll(regions, feeds), feeds, files, wallClock, options);
         repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
     }
 
@@ -172,7 +174,10 @@ public final class ApiServer implements AutoCloseable {
                 tls,
                 connections,
                 (request, exchange) -> {
-                    Response known = isAllowed(request) ? ReadDispatcher.known(own, request) : null;
+                    Response known = isAllowed(request)
+                                    && tokens.rights(own, request.secret()).isManagement()
+                            ? ReadDispatcher.known(own, request)
+                            : null;
                     if (known == null) {
                         if (workers.getQueue().size() > WORKERS) {
                             own.responseCache().onBacklog(System.nanoTime());
@@ -221,15 +226,19 @@ public final class ApiServer implements AutoCloseable {
         return tls == null ? LoopbackGuard.isAllowed(request) : request.origin() == null;
     }
 
+    private void requireAllowed(Request request) {
+        if (!isAllowed(request)) {
+            throw new RequestRefused(
+                    FORBIDDEN,
+                    tls == null
+                            ? "only programs on this machine may use this address"
+                            : "web pages may not use this address");
+        }
+    }
+
     private void handle(Region own, Request request, Exchange exchange) {
         try {
-            if (!isAllowed(request)) {
-                throw new RequestRefused(
-                        FORBIDDEN,
-                        tls == null
-                                ? "only programs on this machine may use this address"
-                                : "web pages may not use this address");
-            }
+            requireAllowed(request);
             RouteTable.Match match = routes.find(request.method(), request.path());
             Route route = match.route();
             if (route == null) {
@@ -252,14 +261,16 @@ public final class ApiServer implements AutoCloseable {
                 forwarder.forward(address, request, exchange);
                 return;
             }
+            Region target = region.isEmpty() ? own : regions.named(region);
             Call call = new Call(
-                    region.isEmpty() ? own : regions.named(region),
+                    target,
                     regions,
                     match.parameters(),
                     query,
                     request.body(),
                     route.inputs(),
-                    passed.options());
+                    passed.options(),
+                    tokens.admit(route, target, request.secret()));
             boolean isOfTask = route.path().startsWith(ApiPaths.CLIENT);
             if (!isOfTask
                     && !ApiRoutes.isOfAgent(route)

@@ -8,6 +8,7 @@ import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.jobspec.NomadVersion;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.JobType;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.quorum.Membership;
@@ -117,7 +118,7 @@ final class ServerRoutes {
                 places.datacenter(),
                 places.name().isEmpty() ? "server-" + status.memberId() : places.name(),
                 new AgentSelf.Version(NomadVersion.API_VERSION),
-                /* acl= */ new AgentSelf.Feature(false),
+                /* acl= */ new AgentSelf.Feature(call.rights().status() != Rights.Status.DISABLED),
                 AgentSelf.Ui.NONE,
                 new AgentSelf.Server(true, region.access().planners()),
                 /* client= */ new AgentSelf.Feature(!clients.isEmpty()));
