@@ -9,6 +9,7 @@ import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.SchemaCheck;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The routes of ACLs at an agent in a process of its own, with the statuses that Nomad has. */
 @Tag("campaign")
-@Tag("process")
+@StartsProcesses
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class AclRoutesTest {
     private static final String ROOT = "5f3f6505-b5cd-4e21-a416-24b591b96354";
@@ -41,23 +42,20 @@ final class AclRoutesTest {
 
     @Test
     void managesTokensAndKeepsTheirSecretsOutOfEveryFile() throws Exception {
-        int first = LocalAgents.firstOf(3);
-        Path file = Files.writeString(
-                directory.resolve("agent.hcl"), """
-                data_dir  = "%s"
-                log_level = "trace"
-                ports { http = %d }
-                server {
-                  enabled = true
-                  members = { "1" = "127.0.0.1:%d" }
-                }
-                acl {
-                  enabled                  = true
-                  token_min_expiration_ttl = "10ms"
-                }
-                """.formatted(directory.resolve("data"), first, first + 1));
         Map<String, String> contents = new TreeMap<>();
-        try (RunningAgent agent = RunningAgent.start(file).ready()) {
+        try (AgentFixture agents = AgentFixture.ofClasses(directory)) {
+            RunningAgent agent = agents.start("server", """
+                    log_level = "trace"
+                    server {
+                      enabled = true
+                      members = { "1" = "HOST:4647" }
+                    }
+                    acl {
+                      enabled                  = true
+                      token_min_expiration_ttl = "10ms"
+                    }
+                    """);
+            agents.awaitReady();
             api = agent.api();
             bootstrapsOnceForEachReset();
             String secret = aTokenSeesOnlyWhatIsItsOwn();
@@ -90,7 +88,7 @@ final class AclRoutesTest {
         assertEquals(
                 "ACL bootstrap already done (reset index: " + index + ")",
                 send(400, "", "POST", "/v1/acl/bootstrap", "").text());
-        Files.writeString(directory.resolve("data/server/acl-bootstrap-reset"), index + "\n");
+        Files.writeString(directory.resolve("server/server/acl-bootstrap-reset"), index + "\n");
         secretOf(send(200, "", "POST", "/v1/acl/bootstrap", "").json());
         send(400, "", "POST", "/v1/acl/bootstrap", "");
         send(200, ROOT, "GET", "/v1/jobs", "");
@@ -177,7 +175,7 @@ final class AclRoutesTest {
                     send(200, ROOT, "GET", path.replace("{name}", "own"), "").json(),
                     schema);
         }
-        assertEquals(List.of(), check.breaches());
+        assertEquals(List.of(), check.violations());
     }
 
     private String secretOf(JsonNode token) {

@@ -31,7 +31,7 @@ final class AclPolicyCommands extends CommandGroup {
         All() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode rows = agent.read("/v1/acl/policies");
             print(root -> root.set("policies", rows), text -> AclCommands.table(text, rows, "Name", "Description"));
             return 0;
@@ -47,7 +47,7 @@ final class AclPolicyCommands extends CommandGroup {
         Info() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode policy = agent.read(path(name));
             print(
                     root -> root.set("policy", policy),
@@ -74,7 +74,7 @@ final class AclPolicyCommands extends CommandGroup {
         Apply() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
             agent.put(
                     path(name),
                     JsonNodeFactory.instance
@@ -96,7 +96,7 @@ final class AclPolicyCommands extends CommandGroup {
         Delete() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             agent.delete(path(name));
             print(root -> root.put("name", name), text -> text.line("policy " + name + " deleted"));
             return 0;

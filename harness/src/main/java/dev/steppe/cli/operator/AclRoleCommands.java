@@ -39,7 +39,7 @@ final class AclRoleCommands extends CommandGroup {
         All() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode rows = agent.read("/v1/acl/roles");
             print(
                     root -> root.set("roles", rows),
@@ -57,7 +57,7 @@ final class AclRoleCommands extends CommandGroup {
         Info() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             show(this, agent.read(named(name)));
             return 0;
         }
@@ -84,7 +84,7 @@ final class AclRoleCommands extends CommandGroup {
         Apply() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode before = agent.find(named(name));
             ObjectNode role = JsonNodeFactory.instance
                     .objectNode()
@@ -105,7 +105,7 @@ final class AclRoleCommands extends CommandGroup {
         Delete() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             agent.delete("/v1/acl/role/" + agent.read(named(name)).path("ID").asText());
             print(root -> root.put("name", name), text -> text.line("role " + name + " deleted"));
             return 0;

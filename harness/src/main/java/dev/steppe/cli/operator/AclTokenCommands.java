@@ -101,7 +101,7 @@ final class AclTokenCommands extends CommandGroup {
         Bootstrap() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
             String secret = file.isEmpty() ? "" : AclCommands.read(file).strip();
             show(
                     this,
@@ -119,7 +119,7 @@ final class AclTokenCommands extends CommandGroup {
         All() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             JsonNode rows = agent.read("/v1/acl/tokens");
             print(
                     root -> root.set("tokens", rows),
@@ -137,7 +137,7 @@ final class AclTokenCommands extends CommandGroup {
         Info() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             show(this, agent.read(path(accessor)));
             return 0;
         }
@@ -150,7 +150,7 @@ final class AclTokenCommands extends CommandGroup {
         Self() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             show(this, agent.read(path("self")));
             return 0;
         }
@@ -176,7 +176,7 @@ final class AclTokenCommands extends CommandGroup {
         Create() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             ObjectNode token = JsonNodeFactory.instance
                     .objectNode()
                     .put("Type", "client")
@@ -199,7 +199,7 @@ final class AclTokenCommands extends CommandGroup {
         Update() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             show(this, agent.put(path(accessor), options.applyTo((ObjectNode) agent.read(path(accessor)))));
             return 0;
         }
@@ -214,7 +214,7 @@ final class AclTokenCommands extends CommandGroup {
         Delete() {}
 
         @Override
-        int ask(AgentClient agent) throws OperatingFault, InterruptedException {
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             agent.delete(path(accessor));
             print(root -> root.put("accessor", accessor), text -> text.line("token " + accessor + " deleted"));
             return 0;

@@ -49,9 +49,9 @@ final class AclPolicyRoutes {
                         ApiAclPolicy.Stub[].class,
                         (call, state) -> list(call, state, false)),
                 Route.read(POLICY, "shows an ACL policy", ApiAclPolicy.class, AclPolicyRoutes::show),
-                Route.write("PUT", POLICY, "creates or changes an ACL policy", "", AclPolicyRoutes::put)
+                Route.write("PUT", POLICY, "creates or changes an ACL policy", void.class, AclPolicyRoutes::put)
                         .reading(FIELDS),
-                Route.write("DELETE", POLICY, "deletes an ACL policy", "", AclPolicyRoutes::delete));
+                Route.write("DELETE", POLICY, "deletes an ACL policy", void.class, AclPolicyRoutes::delete));
     }
 
     private static Found list(Call call, RegionState state, boolean showsAll) {

@@ -60,7 +60,7 @@ final class AclRoleRoutes {
                         .reading(FIELDS),
                 Route.write("PUT", ROLE, "changes an ACL role", ApiAclRole.class, AclRoleRoutes::put)
                         .reading(FIELDS),
-                Route.write("DELETE", ROLE, "deletes an ACL role", "", AclRoleRoutes::delete));
+                Route.write("DELETE", ROLE, "deletes an ACL role", void.class, AclRoleRoutes::delete));
     }
 
     /** Null if no role has the name. */

@@ -81,7 +81,7 @@ final class AclTokenRoutes {
                         .reading(FIELDS),
                 Route.write("PUT", TOKEN, "changes an ACL token", ApiAclToken.class, this::put)
                         .reading(FIELDS),
-                Route.write("DELETE", TOKEN, "deletes an ACL token", "", AclTokenRoutes::delete));
+                Route.write("DELETE", TOKEN, "deletes an ACL token", void.class, AclTokenRoutes::delete));
     }
 
     private static Found list(Call call, RegionState state) {
