@@ -135,7 +135,7 @@ final class ServerRole implements AutoCloseable {
                 if (http != null) {
                     SortedMap<Integer, String> servers = new TreeMap<>();
                     region.members().forEach((id, address) -> servers.put(id, address.toString()));
-                    others.put(name, new OtherRegion(http.toString(), servers));
+                    others.put(name, new OtherRegion(List.of(http.toString()), servers));
                 }
             });
         }

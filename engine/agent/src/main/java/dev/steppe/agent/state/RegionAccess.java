@@ -87,7 +87,7 @@ public interface RegionAccess {
         return 0;
     }
 
-    /** Where agents have this API. */
+    /** Where agents have this API now; other regions and their servers come and go. */
     default Places places() {
         return Places.NONE;
     }
@@ -113,10 +113,15 @@ public interface RegionAccess {
     /**
      * A region of other processes.
      *
-     * @param http where one of its agents has this API
-     * @param servers where they have their logs, {@code HOST:PORT} by id, as far as it was configured
+     * @param httpAddresses where its servers have this API, those that are reached first; may be empty
+     * @param servers where they have their logs, {@code HOST:PORT} by id, as far as they are known
      */
-    record OtherRegion(String http, SortedMap<Integer, String> servers) {}
+    record OtherRegion(List<String> httpAddresses, SortedMap<Integer, String> servers) {
+        /** The first of the addresses; empty if there is none. */
+        public String http() {
+            return httpAddresses.isEmpty() ? "" : httpAddresses.get(0);
+        }
+    }
 
     /** The status of the server behind this access. */
     RaftStatus status();
