@@ -9,7 +9,7 @@ final class ArchitectureTest extends ArchitectureContract {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             access api budget client client.artifact client.driver client.fingerprint client.link
             client.session command der download fsm gateway hcl ip jobfile jobspec keyvalue model.config
-            access model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
+            model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
             model.refusal model.rollout model.time model.timetable model.volume pattern queue raft.api
             raft.log raft.quorum raft.recovery raft.storage raft.storage.file reconcile
             runtime server state text transport transport.tcp transport.tls
@@ -20,8 +20,8 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.snapshot | IO |
             agent.tls      | IO |
             agent.variable | IO |
-            agent.config   | IO | agent.log
-            agent.http     | IO | agent.log
+            agent.config   | IO | agent.log agent.tls
+            agent.http     | IO | agent.log agent.tls
             agent.filter   | IO | agent.http agent.object
             agent.state    | IO | agent.api agent.http agent.object agent.variable
             agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state

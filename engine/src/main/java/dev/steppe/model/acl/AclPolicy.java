@@ -1,5 +1,6 @@
 package dev.steppe.model.acl;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.Required;
 import java.util.List;
 
@@ -8,6 +9,7 @@ import java.util.List;
  *
  * @param source the HCL or JSON that the rules were parsed from, for people only; may be empty
  */
+@Api
 public record AclPolicy(String name, String description, String source, List<AclRule> rules) {
     /** The name of the policy that requests without a token have. */
     public static final String ANONYMOUS = "anonymous";

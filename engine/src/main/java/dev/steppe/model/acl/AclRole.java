@@ -1,5 +1,6 @@
 package dev.steppe.model.acl;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.Required;
 import java.util.List;
 
@@ -9,6 +10,7 @@ import java.util.List;
  * @param name unique among roles
  * @param policies their names; a policy that has been deleted grants nothing
  */
+@Api
 public record AclRole(String id, String name, String description, List<String> policies) {
     /** Refuses null, and takes a copy. */
     public AclRole {

@@ -1,5 +1,6 @@
 package dev.steppe.model.acl;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.Required;
 import dev.steppe.model.acl.Capability.Scope;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.Set;
  * @param level the {@code policy} of the block, such as {@code read}; may be empty
  * @param capabilities as a policy lists them, such as {@code read-logs} or {@code deny}
  */
+@Api
 public record AclRule(Scope scope, String label, String path, String level, List<String> capabilities) {
     /** The level, and the capability, that withholds everything. */
     public static final String DENY = "deny";

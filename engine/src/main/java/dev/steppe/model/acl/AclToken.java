@@ -1,5 +1,6 @@
 package dev.steppe.model.acl;
 
+import dev.steppe.base.Api;
 import dev.steppe.base.Required;
 import java.util.List;
 
@@ -11,6 +12,7 @@ import java.util.List;
  * @param createTimeMs since 1970
  * @param expirationTimeMs since 1970; 0 = never
  */
+@Api
 public record AclToken(String accessorId, String secretHash, Spec spec, long createTimeMs, long expirationTimeMs) {
     /**
      * What the creator of a token chooses.

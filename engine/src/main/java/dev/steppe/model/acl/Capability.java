@@ -1,11 +1,13 @@
 package dev.steppe.model.acl;
 
+import dev.steppe.base.Api;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a policy can grant. Nomad's capabilities for features that Steppe lacks are accepted, and allow nothing. */
+@Api
 public enum Capability {
     LIST_JOBS(Scope.NAMESPACE, "list-jobs"),
     PARSE_JOB(Scope.NAMESPACE, "parse-job"),

@@ -1,5 +1,6 @@
 package dev.steppe.agent.config;
 
+import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.api.WatcherConfig;
 import dev.steppe.client.ClientSettings;
 import dev.steppe.model.config.ReservationConfig;
@@ -38,12 +39,25 @@ public record AgentConfig(
         TlsConfig.@Nullable Pem tls,
         Limits limits,
         AclConfig acl,
+        ClientCertificates clientCertificates,
         System.Logger.Level logLevel) {
 
     /** The same with another log level. */
     public AgentConfig with(System.Logger.Level newLevel) {
         return new AgentConfig(
-                region, datacenter, name, directory, http, advertisedHttp, server, client, tls, limits, acl, newLevel);
+                region,
+                datacenter,
+                name,
+                directory,
+                http,
+                advertisedHttp,
+                server,
+                client,
+                tls,
+                limits,
+                acl,
+                clientCertificates,
+                newLevel);
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.steppe.agent.config.AgentConfig.Listening;
 import dev.steppe.agent.config.AgentConfig.OtherRegion;
 import dev.steppe.agent.config.AgentConfig.Server;
 import dev.steppe.agent.log.AgentLog;
+import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.api.WatcherConfig;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.hcl.HclDocument;
@@ -146,6 +147,7 @@ public final class AgentConfigReader {
         }
         Limits limits = limits(root.section("limits"));
         AclConfig acl = AclConfig.read(root.section("acl"), Path.of(directory));
+        ClientCertificates clientCertificates = clientCertificates(root.section("tls"), acl);
         System.Logger.Level logLevel = logLevel();
         for (String service : List.of("rpc", "serf")) {
             root.section("advertise")
@@ -166,6 +168,7 @@ public final class AgentConfigReader {
                         tls,
                         limits,
                         acl,
+                        clientCertificates,
                         logLevel)
                 : null;
     }
@@ -249,6 +252,21 @@ public final class AgentConfigReader {
             }
         });
         return new TlsConfig.Pem(Path.of(authorities), Path.of(certificate), Path.of(key));
+    }
+
+    private static ClientCertificates clientCertificates(ConfigSection tls, AclConfig acl) {
+        String name = "verify_https_client";
+        boolean isDeclined = !tls.flag(name, true);
+        if (acl.mode() != AclConfig.Mode.ON) {
+            if (isDeclined) {
+                tls.warn(name, "is ignored: without acl.enabled = true, every caller needs a certificate");
+            }
+            return ClientCertificates.OF_OPERATORS;
+        }
+        if (tls.flag(name, false)) {
+            return ClientCertificates.OF_CLUSTER;
+        }
+        return isDeclined ? ClientCertificates.OPTIONAL : ClientCertificates.UNLESS_TOKEN;
     }
 
     private HostAddress advertised(HostAddress http, @Nullable Server server) {

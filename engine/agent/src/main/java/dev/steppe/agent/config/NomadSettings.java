@@ -14,7 +14,7 @@ final class NomadSettings {
     private static final String NO_GOSSIP = "Steppe has no gossip; beyond one machine, TLS encrypts every connection";
     private static final String FIXED = "Steppe has no such setting";
     private static final String STRICT_TLS =
-            "with a tls section, every connection uses TLS 1.3, and both ends need a certificate";
+            "with a tls section, every connection uses TLS 1.3, and agents verify each other";
 
     /** Settings or blocks {@code names} of a section, separated by spaces; their content is not examined. */
     private record Ignored(String section, String names, String reason) {}
@@ -41,7 +41,7 @@ final class NomadSettings {
             new Ignored("limits", "https_handshake_timeout rpc_handshake_timeout", FIXED),
             new Ignored(
                     "tls",
-                    "verify_server_hostname verify_https_client rpc_upgrade_mode tls_min_version tls_cipher_suites"
+                    "verify_server_hostname rpc_upgrade_mode tls_min_version tls_cipher_suites"
                             + " tls_prefer_server_cipher_suites",
                     STRICT_TLS),
             new Ignored("server", "encrypt rejoin_after_leave", NO_GOSSIP),

@@ -58,6 +58,10 @@ public final class HttpForwarder {
     private final Vertx loops;
     private final HttpClientAgent client;
     private final WebSocketClient sockets;
+    /** For callers without a certificate, whom the certificate of this agent would turn into operators. */
+    private final HttpClientAgent keylessClient;
+
+    private final WebSocketClient keylessSockets;
     private final boolean hasTls;
 
     public HttpForwarder(Vertx loops, @Nullable HttpTls tls) {
@@ -72,12 +76,18 @@ public final class HttpForwarder {
         }
         client = loops.createHttpClient(options, new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX));
         sockets = loops.createWebSocketClient(ofSockets);
+        keylessClient = loops.createHttpClient(
+                new HttpClientOptions(options).setKeyCertOptions(null),
+                new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX));
+        keylessSockets = loops.createWebSocketClient(new WebSocketClientOptions(ofSockets).setKeyCertOptions(null));
     }
 
     /** New connections use {@code tls}; open ones go on. */
     public void renew(HttpTls tls) throws OperatingFault {
         HttpTls.await(client.updateSSLOptions(tls.ofClient(), true));
         HttpTls.await(sockets.updateSSLOptions(tls.ofClient(), true));
+        HttpTls.await(keylessClient.updateSSLOptions(tls.ofKeylessClient(), true));
+        HttpTls.await(keylessSockets.updateSSLOptions(tls.ofKeylessClient(), true));
     }
 
     /** Sends the request to the agent at {@code address}, {@code HOST:PORT}. */
@@ -101,16 +111,17 @@ public final class HttpForwarder {
         }
         String uri = request.query().isEmpty() ? request.path() : request.path() + "?" + request.query();
         if (exchange.isUpgrade()) {
-            connect(address, uri, exchange);
+            connect(request.lacksCertificate() ? keylessSockets : sockets, address, uri, exchange);
             return;
         }
-        client.request(options(address, HttpMethod.valueOf(request.method()), uri))
+        (request.lacksCertificate() ? keylessClient : client)
+                .request(options(address, HttpMethod.valueOf(request.method()), uri))
                 .onFailure(fault -> refuse(address, fault, exchange))
                 .onSuccess(sent -> send(address, sent, request, exchange));
     }
 
     /** Joins the WebSocket that the client wants with one to the other agent. */
-    private void connect(String address, String uri, Exchange exchange) {
+    private void connect(WebSocketClient connector, String address, String uri, Exchange exchange) {
         int colon = address.lastIndexOf(':');
         WebSocketConnectOptions options = new WebSocketConnectOptions()
                 .setHost(address.substring(0, colon))
@@ -118,7 +129,8 @@ public final class HttpForwarder {
                 .setURI(uri)
                 .setAllowOriginHeader(false) // Agents refuse what comes from a web page.
                 .putHeader(HEADER, "1");
-        loops.runOnContext(start -> sockets.connect(options)
+        loops.runOnContext(start -> connector
+                .connect(options)
                 .onFailure(fault -> refuseSocket(address, fault, exchange))
                 .onSuccess(remote -> {
                     if (hasTls && !HttpTls.mayAnswer(remote, uri)) {

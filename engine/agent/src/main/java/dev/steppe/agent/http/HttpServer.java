@@ -31,6 +31,7 @@ public interface HttpServer extends AutoCloseable {
      * @param host the host that the client requested, with its port
      * @param isForwarded whether another agent has passed it on
      * @param secret of its ACL token; empty if it has none
+     * @param lacksCertificate whether it came over TLS without the certificate of an operator or a server
      */
     record Request(
             String method,
@@ -40,7 +41,8 @@ public interface HttpServer extends AutoCloseable {
             String host,
             boolean isForwarded,
             String secret,
-            Content body) {
+            Content body,
+            boolean lacksCertificate) {
         /** The header with the secret. */
         static final String TOKEN_HEADER = "X-Nomad-Token";
 
@@ -79,6 +81,11 @@ public interface HttpServer extends AutoCloseable {
         /** The sender if it has shown the certificate of a node's client, which is good for one route; else null. */
         default @Nullable Principal client() {
             return null;
+        }
+
+        /** The IP address of the sender; empty if the request did not come over a network. */
+        default String remoteAddress() {
+            return "";
         }
 
         /** Whether the client requested a WebSocket. */

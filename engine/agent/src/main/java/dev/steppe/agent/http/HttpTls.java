@@ -1,6 +1,7 @@
 package dev.steppe.agent.http;
 
 import dev.steppe.access.Principal;
+import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.PeerName;
 import dev.steppe.transport.PeerRole;
@@ -27,30 +28,37 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS for the HTTP API, with the files of the cluster. Both ends show a certificate. One of a client speaks for its
- * machine only, so it gives no access to the API; those of servers do, and those that name no member of the cluster,
- * which are for operators.
+ * TLS for the HTTP API, with the files of the cluster. Both ends show a certificate, unless tokens identify the
+ * callers. The certificate of a client speaks for its machine only, so it gives no access to the API; those of servers
+ * do, and those that name no member of the cluster, which are for operators.
  */
 public final class HttpTls {
     private static final int SAN_URI = 6;
 
     private final TlsConfig.Pem files;
+    private final ClientAuth clientAuth;
+    private final boolean acceptsTokens;
 
-    public HttpTls(TlsConfig.Pem files) {
+    public HttpTls(TlsConfig.Pem files, ClientCertificates callers) {
         this.files = files;
+        acceptsTokens = callers != ClientCertificates.OF_OPERATORS;
+        clientAuth =
+                acceptsTokens && callers != ClientCertificates.OF_CLUSTER ? ClientAuth.REQUEST : ClientAuth.REQUIRED;
+    }
+
+    /** Whether a caller that is neither an operator nor a server may try a token. */
+    boolean acceptsTokens() {
+        return acceptsTokens;
     }
 
     void secure(HttpServerOptions options) {
-        options.setSsl(true)
-                .setClientAuth(ClientAuth.REQUIRED)
-                .setKeyCertOptions(key())
-                .setTrustOptions(trust());
+        options.setSsl(true).setClientAuth(clientAuth).setKeyCertOptions(key()).setTrustOptions(trust());
     }
 
     /** The same for a server that listens already. */
     ServerSSLOptions ofServer() {
         return new ServerSSLOptions()
-                .setClientAuth(ClientAuth.REQUIRED)
+                .setClientAuth(clientAuth)
                 .setKeyCertOptions(key())
                 .setTrustOptions(trust());
     }
@@ -73,6 +81,11 @@ public final class HttpTls {
                 .setTrustOptions(trust());
     }
 
+    /** The same without a certificate of this agent. */
+    ClientSSLOptions ofKeylessClient() {
+        return ofClient().setKeyCertOptions(null);
+    }
+
     /** Waits for a change of options, which reads the files. */
     static void await(Future<Boolean> change) throws OperatingFault {
         try {
@@ -92,6 +105,19 @@ public final class HttpTls {
 
     private PemTrustOptions trust() {
         return new PemTrustOptions().addCertPath(files.authorities().toString());
+    }
+
+    /** Whether the connection uses TLS, and its peer has shown no certificate. */
+    static boolean lacksCertificate(HttpConnection connection) {
+        if (!connection.isSsl()) {
+            return false;
+        }
+        try {
+            connection.sslSession().getPeerPrincipal();
+            return false;
+        } catch (SSLPeerUnverifiedException e) {
+            return true;
+        }
     }
 
     /** Who has opened the connection; null if its certificate has a name that is not of this project. */

@@ -53,6 +53,7 @@ final class VertxExchange implements Exchange, Stream {
     private volatile Runnable onClosed = () -> {};
     private @Nullable Lease requestLease;
     private boolean isRequestInUse;
+    private boolean lacksCertificate;
     private volatile @Nullable Upload upload;
     private volatile @Nullable Principal client;
 
@@ -202,6 +203,20 @@ final class VertxExchange implements Exchange, Stream {
     @Override
     public @Nullable Principal client() {
         return client;
+    }
+
+    /** Before the request is handled. */
+    void sentWithoutCertificate() {
+        lacksCertificate = true;
+    }
+
+    boolean lacksCertificate() {
+        return lacksCertificate;
+    }
+
+    @Override
+    public String remoteAddress() {
+        return String.valueOf(request.remoteAddress().hostAddress());
     }
 
     /** Before the request is handled. */

@@ -92,11 +92,12 @@ public final class VertxHttpServer implements HttpServer {
             tls.secure(options);
         }
         Set<HttpConnection> refused = ConcurrentHashMap.newKeySet(); // look-up only
+        Set<HttpConnection> uncertified = ConcurrentHashMap.newKeySet(); // look-up only
         io.vertx.core.http.HttpServer server = loops.createHttpServer(options).requestHandler(request -> {
             VertxExchange exchange = new VertxExchange(request, loops.getOrCreateContext(), binding.responses());
             if (refused.contains(request.connection())) {
                 exchange.respondAndClose(TOO_MANY_REQUESTS, connections.message() + ": close one, and try again");
-            } else if (tls == null || isAuthorized(request, exchange)) {
+            } else if (tls == null || isAuthorized(request, exchange, tls, uncertified)) {
                 new VertxRequestReader(request, exchange, binding.requests(), binding.bodyMaxBytes(), handler).start();
             } else {
                 exchange.respondAndClose(
@@ -105,7 +106,10 @@ public final class VertxHttpServer implements HttpServer {
         });
         server.connectionHandler(connection -> {
             HeadMeter.attach(connection, binding.requests());
-            admit(loops, connection, connections, refused);
+            if (HttpTls.lacksCertificate(connection)) { // Once for a connection, since it costs an exception.
+                uncertified.add(connection);
+            }
+            admit(loops, connection, connections, refused, uncertified);
         });
         try {
             server.listen(port, host.startsWith("[") ? host.substring(1, host.length() - 1) : host)
@@ -128,24 +132,36 @@ public final class VertxHttpServer implements HttpServer {
     }
 
     /**
-     * Every route is listed for operators; a client may only request the data that it takes over. Decided before the
-     * body is read, and before anything is passed on.
+     * Every route is listed for operators; a client may only request the data that it takes over. With ACLs, other
+     * callers go on to the check of their tokens. Decided before the body is read, and before anything is passed on.
      */
-    private static boolean isAuthorized(HttpServerRequest request, VertxExchange exchange) {
-        Principal principal = HttpTls.principal(request.connection());
-        if (principal != null && principal.kind() == Principal.Kind.NODE) {
-            exchange.sentBy(principal);
-            return ApiPaths.isSnapshotRequest(request.method().name(), request.uri());
+    private static boolean isAuthorized(
+            HttpServerRequest request, VertxExchange exchange, HttpTls tls, Set<HttpConnection> uncertified) {
+        if (!uncertified.contains(request.connection())) {
+            Principal principal = HttpTls.principal(request.connection());
+            if (principal == null || principal.kind() != Principal.Kind.NODE) {
+                return principal != null && Authorizer.isUnrestricted(principal, Role.OPERATOR);
+            }
+            if (ApiPaths.isSnapshotRequest(request.method().name(), request.uri())) {
+                exchange.sentBy(principal);
+                return true;
+            }
         }
-        return principal != null && Authorizer.isUnrestricted(principal, Role.OPERATOR);
+        exchange.sentWithoutCertificate();
+        return tls.acceptsTokens();
     }
 
     private static void admit(
-            Vertx loops, HttpConnection connection, OpenConnections connections, Set<HttpConnection> refused) {
+            Vertx loops,
+            HttpConnection connection,
+            OpenConnections connections,
+            Set<HttpConnection> refused,
+            Set<HttpConnection> uncertified) {
         String address = String.valueOf(connection.remoteAddress().hostAddress());
         Verdict verdict = connections.open(address);
         connection.closeHandler(closed -> {
             refused.remove(connection);
+            uncertified.remove(connection);
             connections.close(address, verdict);
         });
         if (verdict == Verdict.REFUSED) {

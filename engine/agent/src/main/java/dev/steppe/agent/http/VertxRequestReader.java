@@ -179,7 +179,8 @@ final class VertxRequestReader {
                 String.valueOf(request.getHeader("Host")),
                 request.getHeader(HttpForwarder.HEADER) != null,
                 secret(),
-                content);
+                content,
+                exchange.lacksCertificate());
     }
 
     private String secret() {

@@ -62,7 +62,8 @@ public final class AgentProcess implements AutoCloseable {
                 CertificateWatch.of(certificates(started), world.wallClock()::time),
                 started.limits().httpMax(),
                 started.limits().httpPerAddressMax(),
-                started.acl());
+                started.acl(),
+                started.clientCertificates());
         ApiServer opened = new ApiServer(List.of(access), world.wallClock()::time, options);
         api = opened;
         machines.forEach(

@@ -2,6 +2,7 @@ package dev.steppe.agent.routes;
 
 import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.tls.CertificateWatch;
+import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.transport.tls.TlsConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,9 @@ public record ApiOptions(
         CertificateWatch certificates,
         int connectionsMax,
         int connectionsPerAddressMax,
-        AclConfig acl) {
+        AclConfig acl,
+        ClientCertificates clientCertificates) {
     /** Plaintext, with 20,000 connections, half of them from one address. */
-    public static final ApiOptions DEFAULT =
-            new ApiOptions(null, CertificateWatch.NONE, 20_000, 10_000, AclConfig.DEFAULT);
+    public static final ApiOptions DEFAULT = new ApiOptions(
+            null, CertificateWatch.NONE, 20_000, 10_000, AclConfig.DEFAULT, ClientCertificates.OF_OPERATORS);
 }

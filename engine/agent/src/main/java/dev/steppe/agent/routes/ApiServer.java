@@ -43,6 +43,7 @@ import dev.steppe.download.ResponseStream;
 import dev.steppe.gateway.Predecessor;
 import dev.steppe.jobspec.JobRequest;
 import dev.steppe.jobspec.PublicIds;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import io.vertx.core.Vertx;
@@ -94,6 +95,7 @@ public final class ApiServer implements AutoCloseable {
     private final OpenConnections connections;
     private final CertificateWatch certificates;
     private final TokenCheck tokens;
+    private final ClientCertificateCheck certificateCheck;
     private final Map<String, VertxHttpServer> servers = new TreeMap<>();
 
     /** Follows the regions; nothing listens yet. {@code wallClock} in Unix milliseconds. */
@@ -101,9 +103,10 @@ public final class ApiServer implements AutoCloseable {
         this(accesses, wallClock, ApiOptions.DEFAULT);
     }
 
-    /** The same with limits, and with TLS: everybody needs a certificate of the cluster's authorities then. */
+    /** The same with limits, TLS, ACLs and their settings. */
     public ApiServer(List<RegionAccess> accesses, LongSupplier wallClock, ApiOptions options) {
-        tls = options.tls() == null ? null : new HttpTls(options.tls());
+        tls = options.tls() == null ? null : new HttpTls(options.tls(), options.clientCertificates());
+        certificateCheck = new ClientCertificateCheck(options.clientCertificates());
         certificates = options.certificates();
         tokens = new TokenCheck(options.acl(), wallClock);
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
@@ -174,10 +177,11 @@ public final class ApiServer implements AutoCloseable {
                 tls,
                 connections,
                 (request, exchange) -> {
-                    Response known = isAllowed(request)
-                                    && tokens.rights(own, request.secret()).isManagement()
-                            ? ReadDispatcher.known(own, request)
-                            : null;
+                    Rights rights = tokens.rights(own, request.secret());
+                    Response known =
+                            isAllowed(request) && rights.isManagement() && certificateCheck.admits(request, rights)
+                                    ? ReadDispatcher.known(own, request)
+                                    : null;
                     if (known == null) {
                         if (workers.getQueue().size() > WORKERS) {
                             own.responseCache().onBacklog(System.nanoTime());
@@ -271,6 +275,7 @@ public final class ApiServer implements AutoCloseable {
                     route.inputs(),
                     passed.options(),
                     tokens.admit(route, target, request.secret()));
+            certificateCheck.require(request, call.rights());
             boolean isOfTask = route.path().startsWith(ApiPaths.CLIENT);
             if (!isOfTask
                     && !ApiRoutes.isOfAgent(route)

@@ -1,0 +1,38 @@
+package dev.steppe.agent.routes;
+
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
+
+import dev.steppe.agent.http.HttpServer.Request;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.tls.ClientCertificates;
+import dev.steppe.model.acl.Rights;
+
+/**
+ * Decides whether a token stands in for the certificate that a caller has not shown. The rule of the route applies as
+ * well. Any thread.
+ */
+record ClientCertificateCheck(ClientCertificates setting) {
+    /** Its body carries the credential. */
+    private static final String ONE_TIME_EXCHANGE = "/v1/acl/token/onetime/exchange";
+
+    /** {@code rights} are those in the region that serves the request. */
+    boolean admits(Request request, Rights rights) {
+        if (!request.lacksCertificate()) {
+            return true;
+        }
+        return rights.status() != Rights.Status.DISABLED
+                && switch (setting) {
+                    case OF_OPERATORS -> false;
+                    case OF_CLUSTER, UNLESS_TOKEN ->
+                        rights.status() == Rights.Status.VALID || request.path().equals(ONE_TIME_EXCHANGE);
+                    case OPTIONAL -> true;
+                };
+    }
+
+    void require(Request request, Rights rights) {
+        if (!admits(request, rights)) {
+            throw new RequestRefused(
+                    FORBIDDEN, "Permission denied: send a valid token, or the certificate of an operator");
+        }
+    }
+}
