@@ -49,7 +49,8 @@ public final class RegionDirectory {
         return own.equals(region);
     }
 
-    boolean isKnown(String region) {
+    /** Whether the region is federated; the other methods accept only such regions. */
+    public boolean isKnown(String region) {
         return members.containsKey(region);
     }
 
@@ -67,12 +68,12 @@ public final class RegionDirectory {
     }
 
     /** The member of {@code region} that a request tries first. */
-    int leader(String region) {
+    public int leader(String region) {
         return leaders.getOrDefault(region, servers(region).get(0));
     }
 
     /** {@code region} reports that {@code memberId} leads it; unknown members are ignored. */
-    boolean setLeader(String region, int memberId) {
+    public boolean setLeader(String region, int memberId) {
         if (!servers(region).contains(memberId)) {
             return false;
         }
@@ -81,7 +82,7 @@ public final class RegionDirectory {
     }
 
     /** {@code memberId} did not answer: if it was the presumed leader, the next member is now. */
-    void suspect(String region, int memberId) {
+    public void suspect(String region, int memberId) {
         if (leader(region) == memberId) {
             List<Integer> ids = servers(region);
             leaders.put(region, ids.get((ids.indexOf(memberId) + 1) % ids.size()));

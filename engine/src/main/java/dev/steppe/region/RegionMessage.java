@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.spi.RegionView;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A message between regions. The sender is known from the link, never from the message. */
@@ -59,4 +60,44 @@ public sealed interface RegionMessage {
 
     /** A rollout of this job changed in the sender's region. Not answered; may be lost. */
     record Hint(JobKey job) implements RegionMessage {}
+
+    /** How a leader pulls from the authoritative region ({@code engine/docs/internals/replication.md}). */
+    sealed interface PullMessage extends RegionMessage {
+        /** The response has the id of its request. A server that does not lead responds with {@link NotLeader}. */
+        RequestId id();
+    }
+
+    /**
+     * Requests the changes after the last one received, in the order of index and key.
+     *
+     * @param hash of the objects that the sender has received; while it is current, the response is held back
+     * @param revocations tokens that the authoritative region still has, and that the sender has deleted
+     */
+    record Pull(RequestId id, long afterIndex, String afterKey, long hash, List<Revocation> revocations)
+            implements PullMessage {
+        /** Takes an ordered copy. */
+        public Pull {
+            revocations = List.copyOf(revocations);
+        }
+    }
+
+    /**
+     * One page of changes.
+     *
+     * @param refusal why there is no page; empty if there is one
+     * @param history the text of the region's {@code ReplicationHistory}, with the hash of all its objects
+     */
+    record Pulled(RequestId id, String refusal, String history, boolean hasMore, List<Change> changes)
+            implements PullMessage {
+        /** Takes an ordered copy. */
+        public Pulled {
+            changes = List.copyOf(changes);
+        }
+    }
+
+    /** The value of an object since {@code index}; an empty value is a deletion. */
+    record Change(long index, String key, String value) {}
+
+    /** A deleted token, and the token that deleted it; {@code revokerId} is empty if a server did. */
+    record Revocation(String accessorId, String revokerId) {}
 }

@@ -40,6 +40,8 @@ public final class RegionMessageCodec {
     private static final int HINT = 6;
     private static final int SEEN_WITH_LEVEL = 7;
     private static final int ANSWERED_WITH_LEVEL = 8;
+    private static final int PULL = 12;
+    private static final int PULLED = 13;
 
     private final CommandCodec commands = new CommandCodec();
     private final WireWriter writer = new DeploymentWriter();
@@ -73,6 +75,12 @@ public final class RegionMessageCodec {
         } else if (message instanceof NotLeader notLeader) {
             id(NOT_LEADER, notLeader.id());
             writer.i32(notLeader.leaderId());
+        } else if (message instanceof RegionMessage.Pull pull) {
+            id(PULL, pull.id());
+            PullCodec.write(pull, writer);
+        } else if (message instanceof RegionMessage.Pulled pulled) {
+            id(PULLED, pulled.id());
+            PullCodec.write(pulled, writer);
         } else if (message instanceof Hint hint) {
             writer.u8(HINT);
             key(hint.job());
@@ -161,6 +169,8 @@ public final class RegionMessageCodec {
             case ANSWERED -> readAnswered(readId(), false);
             case ANSWERED_WITH_LEVEL -> readAnswered(readMarkedId(), true);
             case NOT_LEADER -> new NotLeader(readId(), reader.i32());
+            case PULL -> PullCodec.readPull(readId(), reader);
+            case PULLED -> PullCodec.readPulled(readId(), reader);
             case HINT -> new Hint(readKey());
             default -> throw MalformedBytes.unsupported("no region message is of kind " + kind);
         };

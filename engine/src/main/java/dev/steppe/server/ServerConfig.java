@@ -2,6 +2,7 @@ package dev.steppe.server;
 
 import dev.steppe.applier.ApplierConfig;
 import dev.steppe.base.Api;
+import dev.steppe.base.Required;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
@@ -51,10 +52,22 @@ public record ServerConfig(
      *     this region that are not listed are reached on the port after their Raft port
      * @param clientsOwnJobs whether the certificate of a client may also submit, change and stop jobs; if not, it
      *     speaks for its own node only. Without certificates every client may
+     * @param authoritativeRegion the region from which all others copy ACLs, namespaces, quotas and node pools; the
+     *     same on all servers of the federation. Empty = each region has its own
      */
-    public record Lanes(long federationId, String address, List<RegionLane> regions, boolean clientsOwnJobs) {
+    public record Lanes(
+            long federationId,
+            String address,
+            List<RegionLane> regions,
+            boolean clientsOwnJobs,
+            String authoritativeRegion) {
         /** No listening, no other region. */
         public static final Lanes NONE = new Lanes(1, "", List.of());
+
+        /** Without an authoritative region. */
+        public Lanes(long federationId, String address, List<RegionLane> regions, boolean clientsOwnJobs) {
+            this(federationId, address, regions, clientsOwnJobs, "");
+        }
 
         /** With clients that may own jobs. */
         public Lanes(long federationId, String address, List<RegionLane> regions) {
@@ -64,6 +77,12 @@ public record ServerConfig(
         /** Takes an ordered copy. */
         public Lanes {
             regions = List.copyOf(regions);
+            Required.value("Lanes.authoritativeRegion", authoritativeRegion);
+        }
+
+        /** A copy with another authoritative region. */
+        public Lanes withAuthoritativeRegion(String region) {
+            return new Lanes(federationId, address, regions, clientsOwnJobs, region);
         }
     }
 
