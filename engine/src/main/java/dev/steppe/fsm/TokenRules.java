@@ -50,7 +50,7 @@ public final class TokenRules {
     }
 
     /** The earlier version may mount volumes that the current one does not. */
-    static boolean revert(Command.RevertJob command, Rights rights, StateView view) {
+    public static boolean revert(Command.RevertJob command, Rights rights, StateView view) {
         JobVersion version = view.jobVersion(command.job(), command.version());
         return rights.allows(Capability.REVERT_JOB, command.job().namespace())
                 && (version == null || mayMount(rights, version.spec()));

@@ -1,5 +1,6 @@
 package dev.steppe.model.acl;
 
+import dev.steppe.base.Api;
 import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.pattern.Glob;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Blocks with the same label are added up, and a {@code deny} among them wins. Of different labels only one counts:
  * the exact name, else the matching glob with the most characters other than {@code *}.
  */
+@Api
 public final class Rights {
     /** How the sender was identified. */
     public enum Status {
@@ -54,6 +56,18 @@ public final class Rights {
             return !denies && capabilities.contains(capability);
         }
 
+        /** With the lengths of its texts, so that no label can imitate other grants. */
+        void appendTo(StringBuilder text) {
+            text.append(label.length())
+                    .append(':')
+                    .append(label)
+                    .append(path.length())
+                    .append(':')
+                    .append(path)
+                    .append(denies)
+                    .append(capabilities);
+        }
+
         boolean isGlob() {
             return (label + path).contains("*");
         }
@@ -79,6 +93,9 @@ public final class Rights {
     private final boolean isManagement;
     private final List<String> policies;
     private final Map<Scope, List<Grant>> grants = new EnumMap<>(Scope.class);
+
+    /** Computed when it is first needed; a race computes it twice. */
+    private @Nullable String fingerprint;
 
     private Rights(Status status, @Nullable AclToken token, List<AclPolicy> policies) {
         this.status = status;
@@ -136,6 +153,24 @@ public final class Rights {
         return isManagement;
     }
 
+    /** A text that is equal only for rights that allow the same, whichever tokens and policies they come from. */
+    public String fingerprint() {
+        if (isManagement) {
+            return "management";
+        }
+        if (status == Status.EXPIRED || status == Status.UNKNOWN) {
+            return "invalid";
+        }
+        String known = fingerprint;
+        if (known == null) {
+            StringBuilder text = new StringBuilder(status.name());
+            grants.forEach((scope, ordered) -> ordered.forEach(grant -> grant.appendTo(text.append(scope))));
+            known = Secrets.hash(text.toString());
+            fingerprint = known;
+        }
+        return known;
+    }
+
     /** Whether a capability of a block without a label, such as {@link Capability#NODE_READ}, is granted. */
     public boolean allows(Capability capability) {
         return isManagement || (!capability.scope().hasLabel() && allows(capability, ""));
@@ -161,7 +196,12 @@ public final class Rights {
 
     /** Whether some label has the capability. */
     public boolean allowsAnywhere(Capability capability) {
-        return isManagement || grantsOf(capability.scope()).stream().anyMatch(grant -> grant.allows(capability));
+        for (Grant grant : grantsOf(capability.scope())) {
+            if (grant.allows(capability)) {
+                return true;
+            }
+        }
+        return isManagement;
     }
 
     /** Whether any capability is granted for {@code name}; for a namespace, those for its variables count. */

@@ -8,6 +8,7 @@ import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.Region.Attempt;
 import dev.steppe.agent.state.RegionState;
@@ -52,30 +53,37 @@ final class AclLoginRoutes {
                                 "creates the first management token",
                                 ApiAclToken.class,
                                 this::bootstrap)
+                        .needs(Rule.ANYONE)
                         .reading(Field.text("BootstrapSecret")),
                 Route.write(
-                        "PUT",
-                        "/v1/acl/token/onetime",
-                        "creates a one-time token for the token of the request",
-                        ApiAclToken.OneTimeCreated.class,
-                        this::createOneTime),
+                                "PUT",
+                                "/v1/acl/token/onetime",
+                                "creates a one-time token for the token of the request",
+                                ApiAclToken.OneTimeCreated.class,
+                                this::createOneTime)
+                        .needs(Rule.FILTERED),
                 Route.write(
                                 "PUT",
                                 "/v1/acl/token/onetime/exchange",
                                 "exchanges a one-time token for its token",
                                 ApiAclToken.Exchanged.class,
                                 this::exchange)
+                        .needs(Rule.ANYONE)
                         .reading(Field.text("OneTimeSecretID")),
                 Route.read(
-                        "/v1/acl/auth-methods",
-                        "lists auth methods: there are none",
-                        Object[].class,
-                        (call, state) -> none(state, AclRequests.rights(call).status() != Rights.Status.UNKNOWN)),
+                                "/v1/acl/auth-methods",
+                                "lists auth methods: there are none",
+                                Object[].class,
+                                (call, state) ->
+                                        none(state, AclRequests.rights(call).status() != Rights.Status.UNKNOWN))
+                        .needs(Rule.ANYONE),
                 Route.read(
-                        "/v1/acl/binding-rules",
-                        "lists binding rules: there are none",
-                        Object[].class,
-                        (call, state) -> none(state, AclRequests.rights(call).isManagement())));
+                                "/v1/acl/binding-rules",
+                                "lists binding rules: there are none",
+                                Object[].class,
+                                (call, state) ->
+                                        none(state, AclRequests.rights(call).isManagement()))
+                        .needs(Rule.MANAGEMENT));
     }
 
     private static Found none(RegionState state, boolean isAllowed) {

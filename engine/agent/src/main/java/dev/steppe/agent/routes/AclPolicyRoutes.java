@@ -8,6 +8,7 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
@@ -42,16 +43,21 @@ final class AclPolicyRoutes {
                                 "lists ACL policies",
                                 ApiAclPolicy.Stub[].class,
                                 (call, state) -> list(call, state, call.rights().isManagement()))
+                        .needs(Rule.FILTERED)
                         .with(AclRequests.LISTING),
                 Route.read(
-                        "/v1/acl/policy/self",
-                        "lists the policies of the request's token",
-                        ApiAclPolicy.Stub[].class,
-                        (call, state) -> list(call, state, false)),
-                Route.read(POLICY, "shows an ACL policy", ApiAclPolicy.class, AclPolicyRoutes::show),
+                                "/v1/acl/policy/self",
+                                "lists the policies of the request's token",
+                                ApiAclPolicy.Stub[].class,
+                                (call, state) -> list(call, state, false))
+                        .needs(Rule.FILTERED),
+                Route.read(POLICY, "shows an ACL policy", ApiAclPolicy.class, AclPolicyRoutes::show)
+                        .needs(Rule.FILTERED),
                 Route.write("PUT", POLICY, "creates or changes an ACL policy", void.class, AclPolicyRoutes::put)
+                        .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
-                Route.write("DELETE", POLICY, "deletes an ACL policy", void.class, AclPolicyRoutes::delete));
+                Route.write("DELETE", POLICY, "deletes an ACL policy", void.class, AclPolicyRoutes::delete)
+                        .needs(Rule.MANAGEMENT));
     }
 
     private static Found list(Call call, RegionState state, boolean showsAll) {

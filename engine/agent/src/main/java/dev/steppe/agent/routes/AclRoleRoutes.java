@@ -11,6 +11,7 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
@@ -45,22 +46,28 @@ final class AclRoleRoutes {
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/acl/roles", "lists ACL roles", ApiAclRole[].class, AclRoleRoutes::list)
+                        .needs(Rule.FILTERED)
                         .with(AclRequests.LISTING),
                 Route.read(
-                        "/v1/acl/role/name/{name}",
-                        "shows the ACL role with a name",
-                        ApiAclRole.class,
-                        (call, state) -> show(call, state, named(state.view(), call.path("name")))),
+                                "/v1/acl/role/name/{name}",
+                                "shows the ACL role with a name",
+                                ApiAclRole.class,
+                                (call, state) -> show(call, state, named(state.view(), call.path("name"))))
+                        .needs(Rule.FILTERED),
                 Route.read(
-                        ROLE,
-                        "shows an ACL role",
-                        ApiAclRole.class,
-                        (call, state) -> show(call, state, AclTables.ROLES.get(state.view(), call.path("id")))),
+                                ROLE,
+                                "shows an ACL role",
+                                ApiAclRole.class,
+                                (call, state) -> show(call, state, AclTables.ROLES.get(state.view(), call.path("id"))))
+                        .needs(Rule.FILTERED),
                 Route.write("PUT", "/v1/acl/role", "creates an ACL role", ApiAclRole.class, AclRoleRoutes::put)
+                        .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
                 Route.write("PUT", ROLE, "changes an ACL role", ApiAclRole.class, AclRoleRoutes::put)
+                        .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
-                Route.write("DELETE", ROLE, "deletes an ACL role", void.class, AclRoleRoutes::delete));
+                Route.write("DELETE", ROLE, "deletes an ACL role", void.class, AclRoleRoutes::delete)
+                        .needs(Rule.MANAGEMENT));
     }
 
     /** Null if no role has the name. */

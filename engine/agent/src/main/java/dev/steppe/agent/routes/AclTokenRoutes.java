@@ -13,6 +13,7 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.Region.Attempt;
 import dev.steppe.agent.state.RegionState;
@@ -65,23 +66,29 @@ final class AclTokenRoutes {
     List<Route> routes() {
         return List.of(
                 Route.read("/v1/acl/tokens", "lists ACL tokens", ApiAclToken.Stub[].class, AclTokenRoutes::list)
+                        .needs(Rule.MANAGEMENT)
                         .with(AclRequests.LISTING)
                         .with("global"),
                 Route.read(
-                        "/v1/acl/token/self",
-                        "shows the token of the request",
-                        ApiAclToken.class,
-                        AclTokenRoutes::showOwn),
+                                "/v1/acl/token/self",
+                                "shows the token of the request",
+                                ApiAclToken.class,
+                                AclTokenRoutes::showOwn)
+                        .needs(Rule.ANYONE),
                 Route.read(
-                        TOKEN,
-                        "shows an ACL token",
-                        ApiAclToken.class,
-                        (call, state) -> show(call, state, call.path("accessor"))),
+                                TOKEN,
+                                "shows an ACL token",
+                                ApiAclToken.class,
+                                (call, state) -> show(call, state, call.path("accessor")))
+                        .needs(Rule.FILTERED),
                 Route.write("PUT", "/v1/acl/token", "creates an ACL token", ApiAclToken.class, this::put)
+                        .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
                 Route.write("PUT", TOKEN, "changes an ACL token", ApiAclToken.class, this::put)
+                        .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
-                Route.write("DELETE", TOKEN, "deletes an ACL token", void.class, AclTokenRoutes::delete));
+                Route.write("DELETE", TOKEN, "deletes an ACL token", void.class, AclTokenRoutes::delete)
+                        .needs(Rule.MANAGEMENT));
     }
 
     private static Found list(Call call, RegionState state) {

@@ -12,10 +12,12 @@ import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Prefixes;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
@@ -23,6 +25,7 @@ import dev.steppe.model.placement.History;
 import dev.steppe.state.StateContent;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,20 +34,31 @@ import org.jspecify.annotations.Nullable;
 final class AllocationRoutes {
     private static final String NO_ALLOCATION = "alloc not found";
 
+    private static final Rule READ = Rule.of(Capability.READ_JOB, (call, view) -> {
+        AllocationId id = call.region().ids().allocation(call.path("id"));
+        Allocation row = id == null ? null : view.allocation(id);
+        return row == null ? null : row.slot().job().namespace();
+    });
+
     private AllocationRoutes() {}
 
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/allocations", "lists allocations", ApiAllocation.Stub[].class, AllocationRoutes::list)
+                        .needs(Rule.listing(Capability.READ_JOB))
                         .shared()
                         .with("prefix", "resources", "task_states", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/allocation/{id}", "shows an allocation", ApiAllocation.class, AllocationRoutes::show),
+                Route.read("/v1/allocation/{id}", "shows an allocation", ApiAllocation.class, AllocationRoutes::show)
+                        .needs(READ),
                 Route.write(
                                 "PUT",
                                 "/v1/allocation/{id}/stop",
                                 "stops an allocation and replaces it",
                                 ApiAllocation.Stopped.class,
                                 AllocationRoutes::stop)
+                        .needs(Rule.of(
+                                Capability.ALLOC_LIFECYCLE,
+                                (call, view) -> existing(call).slot().job().namespace()))
                         .with("no_shutdown_delay", "reschedule"));
     }
 
@@ -55,15 +69,14 @@ final class AllocationRoutes {
         return Found.list(
                 state,
                 () -> {
-                    String namespace = call.query().namespace();
+                    Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
                     StateContent content = state.view().content();
                     Stream<Allocation> rows = IntStream.iterate(
                                     content.allocationFrom(0),
                                     at -> at != StateContent.NONE,
                                     at -> content.allocationFrom(at + 1))
                             .mapToObj(content::allocationAt)
-                            .filter(row -> namespace.equals("*")
-                                    || namespace.equals(row.slot().job().namespace()))
+                            .filter(row -> namespaces.test(row.slot().job().namespace()))
                             .filter(row -> prefix.matches(row.id()));
                     AllocationWriter writer = new AllocationWriter(state.rows());
                     return new Listing<Allocation>(
@@ -96,11 +109,16 @@ final class AllocationRoutes {
                 : found.with(new Found.Remote("TaskStates", address, TaskRoutes.statesPath(call.path("id"))));
     }
 
-    private static CompletionStage<Written> stop(Call call) {
+    private static Allocation existing(Call call) {
         Allocation row = named(call, call.region().feed().state());
         if (row == null) {
             throw new RequestRefused(NOT_FOUND, "allocation not found");
         }
+        return row;
+    }
+
+    private static CompletionStage<Written> stop(Call call) {
+        Allocation row = existing(call);
         History.Transition migrate = new History.Transition(
                 true,
                 call.query().flag("reschedule"),

@@ -74,14 +74,15 @@ final class ApiRoutes {
         routes.addAll(new SnapshotRoutes(wallClock).routes());
         routes.add(new MetricsRoute(wallClock, certificates).route());
         routes.add(new Route(
-                "GET",
-                "/v1/event/stream",
-                "follows changes, one line of JSON for each log entry",
-                List.of("topic", "index"),
-                ApiEvent.Line.class,
-                new Route.Streaming((call, exchange) -> Objects.requireNonNull(
-                                streams.get(call.region().name()))
-                        .subscribe(call, exchange))));
+                        "GET",
+                        "/v1/event/stream",
+                        "follows changes, one line of JSON for each log entry",
+                        List.of("topic", "index"),
+                        ApiEvent.Line.class,
+                        new Route.Streaming((call, exchange) -> Objects.requireNonNull(
+                                        streams.get(call.region().name()))
+                                .subscribe(call, exchange)))
+                .needs(EventStreams.RULE));
         OpenApi openApi = new OpenApi(routes);
         routes.add(openApi.route());
         routes.addAll(UnservedRoutes.routes());

@@ -178,10 +178,9 @@ public final class ApiServer implements AutoCloseable {
                 connections,
                 (request, exchange) -> {
                     Rights rights = tokens.rights(own, request.secret());
-                    Response known =
-                            isAllowed(request) && rights.isManagement() && certificateCheck.admits(request, rights)
-                                    ? ReadDispatcher.known(own, request)
-                                    : null;
+                    Response known = isAllowed(request) && certificateCheck.admits(request, rights)
+                            ? ReadDispatcher.known(own, request, rights)
+                            : null;
                     if (known == null) {
                         if (workers.getQueue().size() > WORKERS) {
                             own.responseCache().onBacklog(System.nanoTime());
@@ -274,8 +273,9 @@ public final class ApiServer implements AutoCloseable {
                     request.body(),
                     route.inputs(),
                     passed.options(),
-                    tokens.admit(route, target, request.secret()));
+                    tokens.caller(route, target, request.secret()));
             certificateCheck.require(request, call.rights());
+            call.authorize(target.access().view());
             boolean isOfTask = route.path().startsWith(ApiPaths.CLIENT);
             if (!isOfTask
                     && !ApiRoutes.isOfAgent(route)

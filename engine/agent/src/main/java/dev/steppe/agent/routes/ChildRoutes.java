@@ -16,6 +16,7 @@ import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Region.Done;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -48,6 +49,7 @@ final class ChildRoutes {
                                 "starts a child of a parameterized job, once for each idempotency_token",
                                 ApiJob.Dispatched.class,
                                 this::dispatch)
+                        .needs(Capability.DISPATCH_JOB)
                         .reading(
                                 JobWrites.JOB_ID,
                                 Field.object("Meta"),
@@ -56,11 +58,12 @@ final class ChildRoutes {
                                 Field.number("Priority"))
                         .with("idempotency_token"),
                 Route.write(
-                        "PUT",
-                        "/v1/job/{job}/periodic/force",
-                        "starts a child of a periodic job now",
-                        ApiJob.Changed.class,
-                        this::launch));
+                                "PUT",
+                                "/v1/job/{job}/periodic/force",
+                                "starts a child of a periodic job now",
+                                ApiJob.Changed.class,
+                                this::launch)
+                        .needs(Capability.FORCE_PERIODIC_JOB));
     }
 
     private CompletionStage<Written> dispatch(Call call) {

@@ -16,6 +16,7 @@ import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Prefixes;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.agent.state.Region.Done;
@@ -25,6 +26,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
@@ -42,38 +44,61 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Routes of deployments. */
 final class DeploymentRoutes {
     private static final String NO_DEPLOYMENT = "deployment not found";
+
+    private static final Rule READ = Rule.of(Capability.READ_JOB, (call, view) -> {
+        Deployment row = view.deployment(call.region().ids().deployment(call.path("id")));
+        return row == null ? null : row.job().namespace();
+    });
 
     private DeploymentRoutes() {}
 
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/deployments", "lists deployments", ApiDeployment[].class, DeploymentRoutes::list)
+                        .needs(Rule.listing(Capability.READ_JOB))
                         .shared()
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
                 Route.read("/v1/deployment/{id}", "shows a deployment", ApiDeployment.class, DeploymentRoutes::show)
+                        .needs(READ)
                         .shared(),
                 Route.read(
                                 "/v1/deployment/allocations/{id}",
                                 "lists what a deployment placed",
                                 ApiAllocation.Stub[].class,
                                 DeploymentRoutes::allocations)
+                        .needs(READ)
                         .shared(),
-                change("fail", "fails a deployment", DeploymentRoutes::fail),
-                change("pause", "pauses a deployment, or resumes it", DeploymentRoutes::pause)
+                change("fail", "fails a deployment", Capability.FAIL_DEPLOYMENT, DeploymentRoutes::fail),
+                change(
+                                "pause",
+                                "pauses a deployment, or resumes it",
+                                Capability.PAUSE_DEPLOYMENT,
+                                DeploymentRoutes::pause)
                         .reading(Field.flag("Pause")),
-                change("promote", "promotes canaries", DeploymentRoutes::promote)
+                change("promote", "promotes canaries", Capability.PROMOTE_DEPLOYMENT, DeploymentRoutes::promote)
                         .reading(Field.flag("All"), Field.list("Groups"), Field.computed("PromotedAt")),
-                change("unblock", "ends the wait for other regions", DeploymentRoutes::unblock),
-                change("allocation-health", "sets the health of allocations", DeploymentRoutes::setHealth)
+                change(
+                        "unblock",
+                        "ends the wait for other regions",
+                        Capability.UNBLOCK_DEPLOYMENT,
+                        DeploymentRoutes::unblock),
+                change(
+                                "allocation-health",
+                                "sets the health of allocations",
+                                Capability.SET_ALLOC_HEALTH_DEPLOYMENT,
+                                DeploymentRoutes::setHealth)
                         .reading(Field.list("HealthyAllocationIDs"), Field.list("UnhealthyAllocationIDs")));
     }
 
-    private static Route change(String verb, String summary, Function<Call, CompletionStage<Written>> write) {
+    private static Route change(
+            String verb, String summary, Capability capability, Function<Call, CompletionStage<Written>> write) {
         return Route.write("PUT", "/v1/deployment/" + verb + "/{id}", summary, ApiDeployment.Changed.class, write)
+                .needs(Rule.of(capability, (call, view) -> existing(call).job().namespace()))
                 .reading(Field.ofPath("DeploymentID", "id"));
     }
 
@@ -82,16 +107,14 @@ final class DeploymentRoutes {
         return Found.list(
                 state,
                 () -> {
-                    String namespace = call.query().namespace();
+                    Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
                     List<Deployment> rows = new ArrayList<>();
                     StateContent content = state.view().content();
                     for (int at = content.deploymentFrom(0);
                             at != StateContent.NONE;
                             at = content.deploymentFrom(at + 1)) {
                         Deployment row = content.deploymentAt(at);
-                        boolean isNamed = namespace.equals("*")
-                                || namespace.equals(row.job().namespace());
-                        if (isNamed && prefix.matchesDeployment(row.id())) {
+                        if (namespaces.test(row.job().namespace()) && prefix.matchesDeployment(row.id())) {
                             rows.add(row);
                         }
                     }

@@ -19,6 +19,7 @@ import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.client.ClientDisk;
 import dev.steppe.client.ClientDisk.Obstacle;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.AllocationId;
 import java.io.BufferedOutputStream;
@@ -47,26 +48,30 @@ final class DiskRoutes {
     List<Route> routes() {
         Route node = Route.write(
                         "PUT", "/v1/client/gc", "deletes a node's ended allocations", void.class, DiskRoutes::node)
+                .needs(Capability.NODE_WRITE)
                 .with("node_id");
         Route allocation = Route.write(
-                "PUT",
-                ApiPaths.ALLOCATION + "{id}/gc",
-                "deletes the files of an ended allocation",
-                void.class,
-                DiskRoutes::allocation);
+                        "PUT",
+                        ApiPaths.ALLOCATION + "{id}/gc",
+                        "deletes the files of an ended allocation",
+                        void.class,
+                        DiskRoutes::allocation)
+                .needs(TaskRoutes.rule(Capability.GC_ALLOCATION));
         Route snapshot = new Route(
-                "GET",
-                ApiPaths.snapshotPath("{id}"),
-                "sends the data of an ended allocation as a tar",
-                List.of(),
-                void.class,
-                new Route.Streaming(this::snapshot));
+                        "GET",
+                        ApiPaths.snapshotPath("{id}"),
+                        "sends the data of an ended allocation as a tar",
+                        List.of(),
+                        void.class,
+                        new Route.Streaming(this::snapshot))
+                .needs(TaskRoutes.rule(Capability.READ_FS));
         // The libraries of Nomad collect by GET.
         return List.of(node, byGet(node), allocation, byGet(allocation), snapshot);
     }
 
     private static Route byGet(Route route) {
-        return new Route("GET", route.path(), route.summary(), route.inputs(), route.result(), route.endpoint());
+        return new Route(
+                "GET", route.path(), route.summary(), route.inputs(), route.result(), route.endpoint(), route.rule());
     }
 
     private static CompletionStage<Written> node(Call call) {

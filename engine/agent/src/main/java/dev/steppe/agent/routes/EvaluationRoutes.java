@@ -17,11 +17,13 @@ import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Prefixes;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
@@ -39,11 +41,17 @@ final class EvaluationRoutes {
     /** Evaluations that one request deletes by a filter; clients repeat it until none is left. */
     private static final int DELETED_MAX = 1_000;
 
+    private static final Rule READ = Rule.of(Capability.READ_JOB, (call, view) -> {
+        Evaluation row = view.evaluation(call.region().ids().evaluation(call.path("id")));
+        return row == null ? null : row.job().namespace();
+    });
+
     private EvaluationRoutes() {}
 
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/evaluations", "lists evaluations", ApiEvaluation[].class, EvaluationRoutes::list)
+                        .needs(Rule.listing(Capability.READ_JOB))
                         .shared()
                         .with("prefix", "job", "status", "filter", "per_page", "next_token", "reverse"),
                 Route.write(
@@ -52,15 +60,18 @@ final class EvaluationRoutes {
                                 "deletes evaluations while planning is paused",
                                 ApiEvaluation.Deleted.class,
                                 EvaluationRoutes::delete)
+                        .needs(Rule.MANAGEMENT)
                         .reading(Field.list("EvalIDs"), Field.text("Filter")),
                 Route.read(
                                 "/v1/evaluations/count",
                                 "counts evaluations",
                                 ApiEvaluation.Count.class,
                                 EvaluationRoutes::count)
+                        .needs(Rule.listing(Capability.READ_JOB))
                         .shared()
                         .with("prefix", "job", "status", "filter"),
                 Route.read("/v1/evaluation/{id}", "shows an evaluation", ApiEvaluation.class, EvaluationRoutes::show)
+                        .needs(READ)
                         .shared()
                         .with("related"),
                 Route.read(
@@ -68,20 +79,20 @@ final class EvaluationRoutes {
                                 "lists what an evaluation placed",
                                 ApiAllocation.Stub[].class,
                                 EvaluationRoutes::allocations)
+                        .needs(READ)
                         .shared());
     }
 
     private static List<Evaluation> named(Call call, RegionState state) {
         IdPrefix prefix = Prefixes.of(call);
-        String namespace = call.query().namespace();
+        Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
         String job = call.query().text("job");
         String status = call.query().text("status");
         List<Evaluation> rows = new ArrayList<>();
         StateContent content = state.view().content();
         for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
             Evaluation row = content.evaluationAt(at);
-            boolean isNamed = (namespace.equals("*")
-                            || namespace.equals(row.job().namespace()))
+            boolean isNamed = namespaces.test(row.job().namespace())
                     && (job.isEmpty() || job.equals(row.job().id()))
                     && (status.isEmpty() || status.equals(row.status().name().toLowerCase(Locale.ROOT)));
             if (isNamed && prefix.matchesEvaluation(row.id())) {

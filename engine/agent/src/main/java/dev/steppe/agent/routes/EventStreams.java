@@ -18,8 +18,10 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiEvent;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Regions;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
@@ -40,6 +42,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +56,13 @@ final class EventStreams {
     private static final Content HEARTBEAT = Content.of("{}\n");
     private static final Set<String> TOPICS = Set.of("*", "Job", "Evaluation", "Allocation", "Deployment", "Node");
 
+    /** Admits a sender that may see events of one of the topics that it names. */
+    static final Rule RULE = (call, view) -> topics(call).keySet().stream()
+            .anyMatch(topic ->
+                    (!topic.equals("Node") && Rule.listing(Capability.READ_JOB).allows(call, view))
+                            || ((topic.equals("Node") || topic.equals("*"))
+                                    && call.rights().allows(Capability.NODE_READ)));
+
     private final Region region;
     private final ScheduledExecutorService executor;
     private final ArrayDeque<StateView> views = new ArrayDeque<>();
@@ -60,7 +70,7 @@ final class EventStreams {
     private long restoreIndex;
 
     /** A client; {@code topics} are the wanted keys by topic. */
-    private record Subscriber(Stream stream, String namespace, Map<String, List<String>> topics) {
+    private record Subscriber(Stream stream, Call call, Map<String, List<String>> topics) {
         /** Sends a line; false if the client reads too slowly, and its stream was ended. */
         private boolean take(Content line) {
             boolean isTaken = stream.write(line);
@@ -70,10 +80,13 @@ final class EventStreams {
             return isTaken;
         }
 
-        private boolean wants(ApiEvent event) {
-            boolean isNamed =
-                    namespace.equals("*") || event.topic().equals("Node") || namespace.equals(event.namespace());
-            return isNamed && (wants(event, topics.get("*")) || wants(event, topics.get(event.topic())));
+        /** Selects the events that the client wants, and may see now. */
+        private Predicate<ApiEvent> filter() {
+            Call current = call.withCurrentRights();
+            Predicate<String> namespaces = current.namespaces(Capability.READ_JOB);
+            boolean seesNodes = current.rights().allows(Capability.NODE_READ);
+            return event -> (event.topic().equals("Node") ? seesNodes : namespaces.test(event.namespace()))
+                    && (wants(event, topics.get("*")) || wants(event, topics.get(event.topic())));
         }
 
         private static boolean wants(ApiEvent event, @Nullable List<String> keys) {
@@ -112,8 +125,7 @@ final class EventStreams {
                 TimeUnit.SECONDS);
     }
 
-    /** Begins a stream. Any thread. */
-    void subscribe(Call call, Exchange exchange) {
+    private static Map<String, List<String>> topics(Call call) {
         Map<String, List<String>> topics = new HashMap<>();
         for (String text : call.query().texts("topic")) {
             int colon = text.indexOf(':');
@@ -126,14 +138,19 @@ final class EventStreams {
         if (topics.isEmpty()) {
             topics.put("*", List.of("*"));
         }
+        return topics;
+    }
+
+    /** Begins a stream. Any thread. */
+    void subscribe(Call call, Exchange exchange) {
+        Map<String, List<String>> topics = topics(call);
         long from = call.query().index();
         executor.execute(() -> {
             if (subscribers.size() == STREAMS_MAX) {
                 exchange.respond(Response.text(UNAVAILABLE, STREAMS_MAX + " event streams are open already"));
                 return;
             }
-            Subscriber subscriber = new Subscriber(
-                    exchange.stream("application/json"), call.query().namespace(), topics);
+            Subscriber subscriber = new Subscriber(exchange.stream("application/json"), call, topics);
             subscriber.stream().write(HEARTBEAT);
             for (StateView view : views) {
                 if (from != 0 && view.index() >= from) {
@@ -169,9 +186,10 @@ final class EventStreams {
 
     /** Sends one line for each log entry; false if the client reads too slowly, and its stream was ended. */
     private static boolean send(Subscriber subscriber, List<ApiEvent> events) {
+        Predicate<ApiEvent> wanted = subscriber.filter();
         TreeMap<Long, List<ApiEvent>> byIndex = new TreeMap<>();
         for (ApiEvent event : events) {
-            if (subscriber.wants(event)) {
+            if (wanted.test(event)) {
                 byIndex.computeIfAbsent(event.index(), unused -> new ArrayList<>())
                         .add(event);
             }

@@ -15,6 +15,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.client.AssignedAllocation;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.jobspec.TaskAction;
@@ -51,23 +52,25 @@ final class ExecRoute {
     List<Route> routes() {
         return List.of(
                 new Route(
-                        "GET",
-                        "/v1/client/allocation/{id}/exec",
-                        "runs a command beside a task, over a WebSocket",
-                        List.of("task", "command", "tty"),
-                        void.class,
-                        new Route.Streaming((call, exchange) -> begin(
-                                call,
-                                TaskRoutes.target(call),
-                                words(call.query().text("command")),
-                                exchange))),
+                                "GET",
+                                "/v1/client/allocation/{id}/exec",
+                                "runs a command beside a task, over a WebSocket",
+                                List.of("task", "command", "tty"),
+                                void.class,
+                                new Route.Streaming((call, exchange) -> begin(
+                                        call,
+                                        TaskRoutes.target(call),
+                                        words(call.query().text("command")),
+                                        exchange)))
+                        .needs(Rule.MANAGEMENT),
                 new Route(
-                        "GET",
-                        ACTION_PATH,
-                        "runs an action of a job beside a task, over a WebSocket",
-                        List.of("action", "allocID", "group", "task", "command", "tty"),
-                        void.class,
-                        new Route.Streaming(this::beginAction)));
+                                "GET",
+                                ACTION_PATH,
+                                "runs an action of a job beside a task, over a WebSocket",
+                                List.of("action", "allocID", "group", "task", "command", "tty"),
+                                void.class,
+                                new Route.Streaming(this::beginAction))
+                        .needs(Rule.MANAGEMENT));
     }
 
     /** The action is that of the version which the allocation runs, so only its client looks it up. */

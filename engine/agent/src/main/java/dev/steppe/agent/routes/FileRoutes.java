@@ -10,6 +10,7 @@ import dev.steppe.agent.object.LogFrame;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.client.AllocationFiles;
+import dev.steppe.model.acl.Capability;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -31,30 +32,35 @@ final class FileRoutes {
     List<Route> routes() {
         return List.of(
                 Route.fetch("/v1/client/fs/ls/{id}", "lists files of an allocation", FileEntry[].class, this::list)
+                        .needs(TaskRoutes.rule(Capability.READ_FS))
                         .with("path"),
                 Route.fetch("/v1/client/fs/stat/{id}", "describes a file of an allocation", FileEntry.class, this::stat)
+                        .needs(TaskRoutes.rule(Capability.READ_FS))
                         .with("path"),
                 new Route(
-                        "GET",
-                        "/v1/client/fs/cat/{id}",
-                        "reads a file of an allocation",
-                        List.of("path"),
-                        void.class,
-                        new Route.Streaming(this::cat)),
+                                "GET",
+                                "/v1/client/fs/cat/{id}",
+                                "reads a file of an allocation",
+                                List.of("path"),
+                                void.class,
+                                new Route.Streaming(this::cat))
+                        .needs(TaskRoutes.rule(Capability.READ_FS)),
                 new Route(
-                        "GET",
-                        "/v1/client/fs/readat/{id}",
-                        "reads a part of a file of an allocation",
-                        List.of("path", "offset", "limit"),
-                        void.class,
-                        new Route.Streaming(this::cat)),
+                                "GET",
+                                "/v1/client/fs/readat/{id}",
+                                "reads a part of a file of an allocation",
+                                List.of("path", "offset", "limit"),
+                                void.class,
+                                new Route.Streaming(this::cat))
+                        .needs(TaskRoutes.rule(Capability.READ_FS)),
                 new Route(
-                        "GET",
-                        "/v1/client/fs/stream/{id}",
-                        "follows a file of an allocation",
-                        List.of("path", "offset", "origin", "follow"),
-                        LogFrame.class,
-                        new Route.Streaming(this::follow)));
+                                "GET",
+                                "/v1/client/fs/stream/{id}",
+                                "follows a file of an allocation",
+                                List.of("path", "offset", "origin", "follow"),
+                                LogFrame.class,
+                                new Route.Streaming(this::follow))
+                        .needs(TaskRoutes.rule(Capability.READ_FS)));
     }
 
     private interface FileRead {

@@ -10,8 +10,10 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.jobspec.PublicIds;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Finds jobs, their groups and tasks, allocations and nodes by a part of their name, in upper or lower case. */
 final class FuzzySearch {
@@ -37,12 +40,12 @@ final class FuzzySearch {
     private static final List<String> KINDS = List.of("jobs", "groups", "tasks", "allocs", "nodes");
 
     private final String text;
-    private final String namespace;
+    private final Predicate<String> namespaces;
     private final Map<String, List<SearchResult.Match>> matches = new TreeMap<>();
 
-    private FuzzySearch(String text, String namespace) {
+    private FuzzySearch(String text, Predicate<String> namespaces) {
         this.text = text.toLowerCase(Locale.ROOT);
-        this.namespace = namespace;
+        this.namespaces = namespaces;
         for (String kind : KINDS) {
             matches.put(kind, new ArrayList<>());
         }
@@ -55,6 +58,7 @@ final class FuzzySearch {
                         "finds rows by a part of their name",
                         SearchResult.Fuzzy.class,
                         FuzzySearch::response)
+                .needs(Rule.FILTERED)
                 .reading(Field.text("Text"), Field.text("Context"), SearchRoutes.ALLOW_STALE);
     }
 
@@ -66,13 +70,14 @@ final class FuzzySearch {
             throw new RequestRefused(BAD_REQUEST, "Text must have " + TEXT_MIN_CHARS + " characters at least");
         }
         RegionState state = call.region().feed().state();
-        FuzzySearch search = new FuzzySearch(text, call.query().namespace());
+        List<String> kinds = SearchRoutes.permitted(call, context.equals("all") ? KINDS : List.of(context));
+        FuzzySearch search = new FuzzySearch(text, call.namespaces(Capability.READ_JOB));
         search.addJobs(state);
         search.addNodes(state);
         Map<String, List<SearchResult.Match>> found = new LinkedHashMap<>();
         Map<String, Boolean> truncations = new LinkedHashMap<>();
         search.matches.forEach((kind, rows) -> {
-            if (context.equals("all") || context.equals(kind)) {
+            if (kinds.contains(kind)) {
                 truncations.put(kind, rows.size() > MATCHES_MAX);
                 found.put(kind, rows.subList(0, Math.min(rows.size(), MATCHES_MAX)));
             }
@@ -96,7 +101,7 @@ final class FuzzySearch {
         StateContent content = state.view().content();
         for (int at = content.jobFrom(0); at != StateContent.NONE; at = content.jobFrom(at + 1)) {
             JobKey key = content.jobKeyAt(at);
-            JobVersion job = namespace.equals("*") || namespace.equals(key.namespace()) ? writer.newest(key) : null;
+            JobVersion job = namespaces.test(key.namespace()) ? writer.newest(key) : null;
             if (job == null) {
                 continue;
             }

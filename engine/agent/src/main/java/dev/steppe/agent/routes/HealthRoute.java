@@ -12,6 +12,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.Regions;
@@ -56,12 +57,13 @@ final class HealthRoute {
 
     Route route() {
         return new Route(
-                "GET",
-                "/v1/agent/health",
-                "tells whether this agent works; status 500 if not",
-                List.of("type"),
-                AgentHealth.class,
-                new Route.Later(this::response));
+                        "GET",
+                        "/v1/agent/health",
+                        "tells whether this agent works; status 500 if not",
+                        List.of("type"),
+                        AgentHealth.class,
+                        new Route.Later(this::response))
+                .needs(Rule.ANYONE);
     }
 
     /** Why the server of this process takes no writes; empty if it does. */

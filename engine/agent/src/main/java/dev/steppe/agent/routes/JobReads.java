@@ -22,11 +22,13 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.JsonList;
 import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RefusalResponses;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.jobspec.TaskAction;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -43,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -52,59 +55,51 @@ final class JobReads {
 
     static List<Route> routes() {
         return List.of(
-                listing("/v1/jobs", "lists jobs"),
-                listing("/v1/node/pool/{pool}/jobs", "lists the jobs of a node pool"),
-                Route.read(
-                                "/v1/job/{job}",
-                                "shows a job",
-                                ApiJob.class,
-                                ofJob((state, row) -> writer(state).job(row)))
-                        .shared(),
-                Route.read(
-                                "/v1/job/{job}/summary",
-                                "counts the allocations of a job",
-                                ApiJob.Summary.class,
-                                ofJob((state, row) -> writer(state).summary(row, new Children(state.view()))))
-                        .shared(),
-                Route.read(
+                listing("/v1/jobs", "lists jobs").needs(Rule.listing(Capability.LIST_JOBS)),
+                listing("/v1/node/pool/{pool}/jobs", "lists the jobs of a node pool")
+                        .needs(Capability.NODE_POOL_READ),
+                jobRead(
+                        "/v1/job/{job}",
+                        "shows a job",
+                        ApiJob.class,
+                        ofJob((state, row) -> writer(state).job(row))),
+                jobRead(
+                        "/v1/job/{job}/summary",
+                        "counts the allocations of a job",
+                        ApiJob.Summary.class,
+                        ofJob((state, row) -> writer(state).summary(row, new Children(state.view())))),
+                jobRead(
                                 "/v1/job/{job}/versions",
                                 "lists versions, with differences",
                                 ApiJob.Versions.class,
                                 JobReads::versions)
-                        .shared()
                         .with("diffs", "diff_version", "diff_tag"),
-                Route.read(
-                                "/v1/job/{job}/actions",
-                                "lists the actions of a job",
-                                ApiJob.Action[].class,
-                                ofJob((state, row) -> actions(row)))
-                        .shared(),
-                Route.read(
+                jobRead(
+                        "/v1/job/{job}/actions",
+                        "lists the actions of a job",
+                        ApiJob.Action[].class,
+                        ofJob((state, row) -> actions(row))),
+                jobRead(
                                 "/v1/job/{job}/allocations",
                                 "lists allocations",
                                 ApiAllocation.Stub[].class,
                                 JobReads::allocations)
-                        .shared()
                         .with("all"),
-                Route.read(
-                                "/v1/job/{job}/evaluations",
-                                "lists evaluations",
-                                ApiEvaluation[].class,
-                                JobReads::evaluations)
-                        .shared(),
-                Route.read(
-                                "/v1/job/{job}/deployments",
-                                "lists deployments",
-                                ApiDeployment[].class,
-                                JobReads::deployments)
-                        .shared()
+                jobRead("/v1/job/{job}/evaluations", "lists evaluations", ApiEvaluation[].class, JobReads::evaluations),
+                jobRead("/v1/job/{job}/deployments", "lists deployments", ApiDeployment[].class, JobReads::deployments)
                         .with("all"),
-                Route.read(
-                                "/v1/job/{job}/deployment",
-                                "shows the latest deployment, or null",
-                                ApiDeployment.class,
-                                JobReads::deployment)
-                        .shared());
+                jobRead(
+                        "/v1/job/{job}/deployment",
+                        "shows the latest deployment, or null",
+                        ApiDeployment.class,
+                        JobReads::deployment));
+    }
+
+    private static Route jobRead(
+            String path, String summary, Class<?> result, BiFunction<Call, RegionState, Found> read) {
+        return Route.read(path, summary, result, read)
+                .needs(Capability.READ_JOB)
+                .shared();
     }
 
     private static Route listing(String path, String summary) {
@@ -142,7 +137,7 @@ final class JobReads {
 
     /** The jobs that a request for a list names, ordered by namespace and id. */
     private static List<JobVersion> jobs(Call call, RegionState state) {
-        String namespace = call.query().namespace();
+        Predicate<String> namespaces = call.namespaces(Capability.LIST_JOBS);
         String prefix = call.query().text("prefix");
         String pool = call.path("pool");
         JobWriter writer = writer(state);
@@ -150,7 +145,7 @@ final class JobReads {
         List<JobVersion> rows = new ArrayList<>();
         for (int at = content.jobFrom(0); at != StateContent.NONE; at = content.jobFrom(at + 1)) {
             JobKey key = content.jobKeyAt(at);
-            boolean isNamed = namespace.equals("*") || namespace.equals(key.namespace());
+            boolean isNamed = namespaces.test(key.namespace());
             JobVersion row = isNamed && key.id().startsWith(prefix) ? writer.newest(key) : null;
             if (row != null && (pool.isEmpty() || pool.equals(row.spec().nodePool()))) {
                 rows.add(row);

@@ -9,10 +9,12 @@ import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Region.Done;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.command.Command;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
@@ -25,10 +27,16 @@ import java.util.concurrent.CompletionStage;
 
 /** The route that stops or purges a job, in one region or in all of its regions. */
 final class JobStopRoute {
+    private static final Rule RULE = (call, view) -> call.rights()
+            .allows(
+                    call.query().flag("purge") ? Capability.PURGE_JOB : Capability.DEREGISTER_JOB,
+                    call.query().namespace());
+
     private JobStopRoute() {}
 
     static Route route() {
         return Route.write("DELETE", "/v1/job/{job}", "stops a job", ApiJob.Changed.class, JobStopRoute::stop)
+                .needs(RULE)
                 .with("purge", "global", "eval_priority", "no_shutdown_delay");
     }
 

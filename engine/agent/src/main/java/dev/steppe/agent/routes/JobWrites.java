@@ -14,6 +14,7 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Inputs;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Region.Done;
@@ -23,12 +24,15 @@ import dev.steppe.api.DryRun;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.Admission;
 import dev.steppe.fsm.SubmissionPreview;
+import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.JobRequest;
 import dev.steppe.jobspec.JobRequestReader;
 import dev.steppe.jobspec.StoredSpelling;
 import dev.steppe.keyvalue.JobSource;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -108,10 +112,12 @@ final class JobWrites {
     private List<Route> submissions() {
         return List.of(
                 Route.write("PUT", "/v1/jobs", "submits a job", ApiJob.Changed.class, this::submit)
+                        .needs(submitting(Capability.REGISTER_JOB))
                         .reading(JOB_FIELDS)
                         .reading(SUBMISSION_FIELDS)
                         .reading(PRESERVATION_FIELDS),
                 Route.write("PUT", "/v1/job/{job}", "submits a job", ApiJob.Changed.class, this::submit)
+                        .needs(submitting(Capability.REGISTER_JOB))
                         .reading(JOB_FIELDS)
                         .reading(SUBMISSION_FIELDS)
                         .reading(PRESERVATION_FIELDS),
@@ -121,6 +127,7 @@ final class JobWrites {
                                 "tells what a submission would do, and changes nothing",
                                 JobPlan.class,
                                 this::plan)
+                        .needs(submitting(Capability.PLAN_JOB))
                         .reading(JOB_FIELDS)
                         .reading(PRESERVATION_FIELDS)
                         .reading(Field.flag("Diff"), POLICY_OVERRIDE, UNSTORED_SOURCE),
@@ -130,8 +137,23 @@ final class JobWrites {
                                 "checks a job, and changes nothing",
                                 ApiJob.Validation.class,
                                 this::validate)
+                        .needs(Rule.anywhere(Capability.READ_JOB))
                         .reading(JOB_FIELDS)
                         .reading(UNSTORED_SOURCE));
+    }
+
+    /**
+     * Only the job tells its namespace and region, so {@link #submitted} completes the check, and the job is read once.
+     * A token without the capability here may have it in the region of the job.
+     */
+    private Rule submitting(Capability capability) {
+        return Rule.anywhere(capability).or((call, view) -> {
+            JobRequest request = request(call);
+            return request.reading() instanceof JobReading.Accepted accepted
+                    && call.rightsIn(region(
+                                    call, request.region(), accepted.job().multiregion()))
+                            .allowsAnywhere(capability);
+        });
     }
 
     private List<Route> changes() {
@@ -142,6 +164,7 @@ final class JobWrites {
                                 "submits an earlier version again",
                                 ApiJob.Changed.class,
                                 this::revert)
+                        .needs(Capability.REVERT_JOB)
                         .reading(JOB_ID, Field.number("JobVersion"), Field.number("EnforcePriorVersion"))
                         .reading(
                                 Field.warned("ConsulToken", "Steppe does not use Consul"),
@@ -152,6 +175,7 @@ final class JobWrites {
                                 "makes a version stable, or not",
                                 ApiJob.Changed.class,
                                 JobWrites::stable)
+                        .needs(Capability.STABLE_JOB)
                         .reading(JOB_ID, Field.number("JobVersion"), Field.flag("Stable")),
                 Route.write(
                                 "PUT",
@@ -159,6 +183,7 @@ final class JobWrites {
                                 "evaluates a job now",
                                 ApiJob.Changed.class,
                                 this::evaluate)
+                        .needs(Capability.EVALUATE_JOB)
                         .reading(JOB_ID, Field.object("EvalOptions", Field.flag("ForceReschedule"))));
     }
 
@@ -184,7 +209,7 @@ final class JobWrites {
         }
     }
 
-    private Submitted submitted(Call call) {
+    private Submitted submitted(Call call, Capability capability) {
         JobRequest request = request(call);
         if (!(request.reading() instanceof JobReading.Accepted accepted)) {
             throw new RequestRefused(ERROR, String.join("\n", request.problems()));
@@ -195,6 +220,8 @@ final class JobWrites {
             throw new RequestRefused(BAD_REQUEST, "Job ID does not match name");
         }
         Region region = region(call, request.region(), job.multiregion());
+        Rights rights = region.name().equals(call.region().name()) ? call.rights() : call.rightsIn(region);
+        Call.require(rights.allows(capability, job.key().namespace()));
         JobRequest.Origin origin = request.origin();
         if (origin != null) {
             job = RegionalCopy.submissionOf(
@@ -202,6 +229,7 @@ final class JobWrites {
                     origin,
                     call.regions().has(origin.region()) ? call.regions().named(origin.region()) : region);
         }
+        Call.require(capability == Capability.PLAN_JOB || TokenRules.maySubmit(rights, job));
         JobVerdict verdict = JobVerdict.of(request, region);
         verdict.refuseErrors();
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
@@ -246,7 +274,7 @@ final class JobWrites {
     }
 
     private CompletionStage<Written> submit(Call call) {
-        Submitted submitted = submitted(call);
+        Submitted submitted = submitted(call, Capability.REGISTER_JOB);
         JsonNode options = call.options();
         if (options.path("JobModifyIndex").asLong() != 0 && submitted.checkIndex() == Command.ANY_INDEX) {
             throw new RequestRefused(
@@ -413,7 +441,7 @@ final class JobWrites {
     }
 
     private CompletionStage<Written> plan(Call call) {
-        Submitted submitted = submitted(call);
+        Submitted submitted = submitted(call, Capability.PLAN_JOB);
         Region region = submitted.region();
         RegionState state = region.feed().state();
         JsonNode options = call.options();
@@ -455,6 +483,8 @@ final class JobWrites {
 
     private CompletionStage<Written> validate(Call call) {
         JobRequest request = request(call);
+        Call.require(!(request.reading() instanceof JobReading.Accepted read)
+                || call.rights().allows(Capability.READ_JOB, read.job().key().namespace()));
         Region region = call.region();
         JobVerdict verdict = JobVerdict.of(request, region);
         Refusal refusal = request.reading() instanceof JobReading.Accepted accepted
@@ -480,7 +510,10 @@ final class JobWrites {
             return new RolloutRoutes(wallClock).revert(call, version);
         }
         long checkIndex = prior.isNumber() ? current.indexes().jobModifyIndex() : Command.ANY_INDEX;
-        return propose(call, new Command.RevertJob(call.job(), version, checkIndex, wallClock.getAsLong()));
+        Command.RevertJob command = new Command.RevertJob(call.job(), version, checkIndex, wallClock.getAsLong());
+        Call.require(
+                TokenRules.revert(command, call.rights(), call.region().access().view()));
+        return propose(call, command);
     }
 
     private static long version(JsonNode body) {

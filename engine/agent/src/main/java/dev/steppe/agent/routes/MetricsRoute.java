@@ -9,6 +9,7 @@ import dev.steppe.agent.object.Metrics;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.api.Gauge;
@@ -33,12 +34,13 @@ final class MetricsRoute {
 
     Route route() {
         return new Route(
-                "GET",
-                "/v1/metrics",
-                "shows numbers about a region; as text with format=prometheus",
-                List.of("format"),
-                Metrics.class,
-                new Route.Whole(this::response));
+                        "GET",
+                        "/v1/metrics",
+                        "shows numbers about a region; as text with format=prometheus",
+                        List.of("format"),
+                        Metrics.class,
+                        new Route.Whole(this::response))
+                .needs(Rule.ANYONE);
     }
 
     private HttpServer.Response response(Call call) {

@@ -18,6 +18,7 @@ import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.ServerAddresses;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.quorum.Membership;
@@ -41,12 +42,13 @@ final class MonitorRoute {
 
     Route route() {
         return new Route(
-                "GET",
-                ApiPaths.MONITOR,
-                "follows the log of an agent",
-                List.of("log_level", "log_json", "log_include_location", "plain", "node_id", "server_id"),
-                LogFrame.class,
-                new Route.Streaming(this::begin));
+                        "GET",
+                        ApiPaths.MONITOR,
+                        "follows the log of an agent",
+                        List.of("log_level", "log_json", "log_include_location", "plain", "node_id", "server_id"),
+                        LogFrame.class,
+                        new Route.Streaming(this::begin))
+                .needs(Capability.AGENT_READ);
     }
 
     /** Where the agent of the wanted node or server has its API; empty if that is this one. */

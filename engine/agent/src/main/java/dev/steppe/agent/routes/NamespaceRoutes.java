@@ -7,6 +7,7 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
@@ -15,6 +16,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.Namespaces;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +47,13 @@ final class NamespaceRoutes {
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/namespaces", "lists namespaces", ApiNamespace[].class, NamespaceRoutes::list)
+                        .needs(Rule.FILTERED)
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/namespace/{name}", "shows a namespace", ApiNamespace.class, NamespaceRoutes::show),
+                Route.read("/v1/namespace/{name}", "shows a namespace", ApiNamespace.class, NamespaceRoutes::show)
+                        .needs((call, view) ->
+                                call.rights().allowsAnything(Capability.Scope.NAMESPACE, call.path("name"))),
                 Route.write("PUT", "/v1/namespace", "creates or changes a namespace", void.class, NamespaceRoutes::put)
+                        .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
                 Route.write(
                                 "PUT",
@@ -55,13 +61,15 @@ final class NamespaceRoutes {
                                 "creates or changes a namespace",
                                 void.class,
                                 NamespaceRoutes::put)
+                        .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
                 Route.write(
-                        "DELETE",
-                        "/v1/namespace/{name}",
-                        "deletes an unused namespace",
-                        void.class,
-                        NamespaceRoutes::delete));
+                                "DELETE",
+                                "/v1/namespace/{name}",
+                                "deletes an unused namespace",
+                                void.class,
+                                NamespaceRoutes::delete)
+                        .needs(Rule.MANAGEMENT));
     }
 
     private static Found list(Call call, RegionState state) {
@@ -72,6 +80,7 @@ final class NamespaceRoutes {
                                 Namespaces.names(state.view()).stream()
                                         .filter(name ->
                                                 name.startsWith(call.query().text("prefix")))
+                                        .filter(name -> call.rights().allowsAnything(Capability.Scope.NAMESPACE, name))
                                         .map(name -> ApiNamespace.of(name, state.view())),
                                 call.query()),
                 Table.KEY_VALUES,

@@ -17,6 +17,7 @@ import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.NodeMeta;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.node.NodeRow;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class NodeMetaRoutes {
                                 ApiNode.Metadata.class,
                                 call -> json(client(call, call.query().text("node_id"))
                                         .meta()))
+                        .needs(Capability.NODE_READ)
                         .with("node_id"),
                 Route.write(
                                 "PUT",
@@ -46,6 +48,7 @@ final class NodeMetaRoutes {
                                 "sets and removes metadata of a node",
                                 ApiNode.Metadata.class,
                                 NodeMetaRoutes::apply)
+                        .needs(Capability.NODE_WRITE)
                         .with("node_id")
                         .reading(Field.ofQuery("NodeID", "node_id"), Field.object("Meta")));
     }

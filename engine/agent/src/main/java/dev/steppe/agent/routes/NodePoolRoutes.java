@@ -8,6 +8,7 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RefusalResponses;
 import dev.steppe.agent.state.Region;
@@ -17,6 +18,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.NodePoolDetails;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import dev.steppe.model.job.Job;
@@ -51,14 +53,21 @@ final class NodePoolRoutes {
             Field.computed("ModifyIndex"),
             Field.computed("Hash"));
 
+    private static final Rule WRITE = Rule.anywhere(Capability.NODE_POOL_WRITE)
+            .and((call, view) -> call.rights()
+                    .allows(Capability.NODE_POOL_WRITE, new Description(call.json()).name(call.path("pool"))));
+
     private NodePoolRoutes() {}
 
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/node/pools", "lists node pools", ApiNodePool[].class, NodePoolRoutes::list)
+                        .needs(Rule.FILTERED)
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/node/pool/{pool}", "shows a node pool", ApiNodePool.class, NodePoolRoutes::show),
+                Route.read("/v1/node/pool/{pool}", "shows a node pool", ApiNodePool.class, NodePoolRoutes::show)
+                        .needs(Capability.NODE_POOL_READ),
                 Route.write("PUT", "/v1/node/pools", "creates or changes a node pool", void.class, NodePoolRoutes::put)
+                        .needs(WRITE)
                         .reading(FIELDS),
                 Route.write(
                                 "PUT",
@@ -66,13 +75,15 @@ final class NodePoolRoutes {
                                 "creates or changes a node pool",
                                 void.class,
                                 NodePoolRoutes::put)
+                        .needs(WRITE)
                         .reading(FIELDS),
                 Route.write(
-                        "DELETE",
-                        "/v1/node/pool/{pool}",
-                        "deletes an unused node pool",
-                        void.class,
-                        NodePoolRoutes::delete));
+                                "DELETE",
+                                "/v1/node/pool/{pool}",
+                                "deletes an unused node pool",
+                                void.class,
+                                NodePoolRoutes::delete)
+                        .needs(Capability.NODE_POOL_DELETE));
     }
 
     static SortedMap<String, NodePool> pools(StateView view) {
@@ -91,7 +102,8 @@ final class NodePoolRoutes {
                 state,
                 () -> {
                     List<NodePool> rows = new ArrayList<>(pools(state.view()).values());
-                    rows.removeIf(pool -> !pool.name().startsWith(call.query().text("prefix")));
+                    rows.removeIf(pool -> !pool.name().startsWith(call.query().text("prefix"))
+                            || !call.rights().allows(Capability.NODE_POOL_READ, pool.name()));
                     return Listing.<NodePool>of(
                                     ApiNodePool.class, NodePool::name, pool -> ApiNodePool.of(pool, state.view()))
                             .write(rows.stream(), call.query());

@@ -17,12 +17,14 @@ import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Prefixes;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.NewRows;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.jobspec.Times;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.DrainSpec;
@@ -48,6 +50,7 @@ final class NodeRoutes {
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/nodes", "lists nodes", ApiNode.Stub[].class, NodeRoutes::list)
+                        .needs(Capability.NODE_READ)
                         .sharedWhile(Table.NODES)
                         .with("prefix", "os", "resources", "filter", "per_page", "next_token", "reverse"),
                 Route.read(
@@ -55,14 +58,17 @@ final class NodeRoutes {
                                 "lists the nodes of a pool",
                                 ApiNode.Stub[].class,
                                 NodeRoutes::list)
+                        .needs(Rule.of(Capability.NODE_READ).and(Rule.of(Capability.NODE_POOL_READ)))
                         .sharedWhile(Table.NODES)
                         .with("prefix", "os", "resources", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/node/{id}", "shows a node", ApiNode.class, NodeRoutes::show),
+                Route.read("/v1/node/{id}", "shows a node", ApiNode.class, NodeRoutes::show)
+                        .needs(Capability.NODE_READ),
                 Route.read(
                                 "/v1/node/{id}/allocations",
                                 "lists the allocations of a node, whole",
                                 ApiAllocation[].class,
                                 NodeRoutes::allocations)
+                        .needs(Capability.NODE_READ)
                         .shared(),
                 Route.write(
                                 "PUT",
@@ -70,6 +76,7 @@ final class NodeRoutes {
                                 "drains a node, or ends that",
                                 ApiNode.Changed.class,
                                 NodeRoutes::drain)
+                        .needs(Capability.NODE_WRITE)
                         .reading(
                                 Field.ofPath("NodeID", "id"),
                                 Field.object("DrainSpec", Field.number("Deadline"), Field.flag("IgnoreSystemJobs")),
@@ -82,6 +89,7 @@ final class NodeRoutes {
                                 "sets whether a node takes new allocations",
                                 ApiNode.Changed.class,
                                 NodeRoutes::setEligibility)
+                        .needs(Capability.NODE_WRITE)
                         .reading(Field.ofPath("NodeID", "id"), Field.text("Eligibility")),
                 Route.write(
                                 "PUT",
@@ -89,6 +97,7 @@ final class NodeRoutes {
                                 "evaluates every job that runs on a node",
                                 ApiNode.Changed.class,
                                 NodeRoutes::evaluate)
+                        .needs(Capability.NODE_WRITE)
                         .reading(Field.ofPath("NodeID", "id")));
     }
 
@@ -156,7 +165,14 @@ final class NodeRoutes {
         }
         return Found.ofNode(nodeId, index, () -> {
             AllocationWriter writer = new AllocationWriter(state.rows());
-            return JsonList.of(rows.stream().map(writer::allocation), call.query());
+            return JsonList.of(
+                    rows.stream()
+                            .filter(row -> call.rights()
+                                    .allows(
+                                            Capability.READ_JOB,
+                                            row.slot().job().namespace()))
+                            .map(writer::allocation),
+                    call.query());
         });
     }
 

@@ -17,6 +17,7 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
@@ -28,6 +29,7 @@ import dev.steppe.gateway.GatewayMessage.ChangeMembers;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
@@ -57,16 +59,18 @@ final class OperatorRoutes {
     private static List<Route> ofServers() {
         return List.of(
                 Route.report(
-                        "/v1/operator/raft/configuration",
-                        "lists the servers of the region",
-                        RaftConfiguration.class,
-                        OperatorRoutes::raft),
+                                "/v1/operator/raft/configuration",
+                                "lists the servers of the region",
+                                RaftConfiguration.class,
+                                OperatorRoutes::raft)
+                        .needs(Rule.MANAGEMENT),
                 Route.write(
                                 "PUT",
                                 "/v1/operator/raft/transfer-leadership",
                                 "makes another server the leader",
                                 RaftConfiguration.Transfer.class,
                                 OperatorRoutes::transfer)
+                        .needs(Rule.MANAGEMENT)
                         .with("id", "address"),
                 Route.write(
                                 "PUT",
@@ -74,6 +78,7 @@ final class OperatorRoutes {
                                 "adds a server to the region, which then waits for it",
                                 void.class,
                                 OperatorRoutes::add)
+                        .needs(Rule.MANAGEMENT)
                         .with("member", "address"),
                 Route.write(
                                 "DELETE",
@@ -81,26 +86,30 @@ final class OperatorRoutes {
                                 "removes a server from the region",
                                 void.class,
                                 OperatorRoutes::remove)
+                        .needs(Rule.MANAGEMENT)
                         .with("id", "address"),
                 new Route(
-                        "GET",
-                        "/v1/operator/autopilot/health",
-                        "shows the health of each server; status 429 if the region is not healthy",
-                        List.of(),
-                        AutopilotHealth.class,
-                        new Route.Later(OperatorRoutes::health)),
+                                "GET",
+                                "/v1/operator/autopilot/health",
+                                "shows the health of each server; status 429 if the region is not healthy",
+                                List.of(),
+                                AutopilotHealth.class,
+                                new Route.Later(OperatorRoutes::health))
+                        .needs(Capability.OPERATOR_READ),
                 Route.report(
-                        "/v1/operator/autopilot/configuration",
-                        "shows by which rules servers are judged",
-                        AutopilotConfiguration.class,
-                        call -> AutopilotConfiguration.of(
-                                call.region().feed().state().view())),
+                                "/v1/operator/autopilot/configuration",
+                                "shows by which rules servers are judged",
+                                AutopilotConfiguration.class,
+                                call -> AutopilotConfiguration.of(
+                                        call.region().feed().state().view()))
+                        .needs(Capability.OPERATOR_READ),
                 Route.write(
                                 "PUT",
                                 "/v1/operator/autopilot/configuration",
                                 "sets by which rules servers are judged; false if others did so since entry cas",
                                 boolean.class,
                                 OperatorRoutes::setAutopilot)
+                        .needs(Capability.OPERATOR_WRITE)
                         .reading(AutopilotRules.FIELDS)
                         .with("cas"));
     }
@@ -108,16 +117,18 @@ final class OperatorRoutes {
     private static List<Route> ofScheduling() {
         return List.of(
                 Route.read(
-                        "/v1/operator/scheduler/configuration",
-                        "shows how the region schedules",
-                        SchedulerConfiguration.Response.class,
-                        OperatorRoutes::scheduler),
+                                "/v1/operator/scheduler/configuration",
+                                "shows how the region schedules",
+                                SchedulerConfiguration.Response.class,
+                                OperatorRoutes::scheduler)
+                        .needs(Capability.OPERATOR_READ),
                 Route.write(
                                 "PUT",
                                 "/v1/operator/scheduler/configuration",
                                 "sets how the region schedules",
                                 SchedulerConfiguration.Changed.class,
                                 OperatorRoutes::setScheduler)
+                        .needs(Capability.OPERATOR_WRITE)
                         .reading(
                                 Field.text("SchedulerAlgorithm"),
                                 Field.object(
@@ -134,17 +145,19 @@ final class OperatorRoutes {
                                 Field.computed("ModifyIndex"))
                         .with("cas"),
                 Route.write(
-                        "PUT",
-                        "/v1/system/gc",
-                        "collects everything that has ended",
-                        void.class,
-                        OperatorRoutes::collect),
+                                "PUT",
+                                "/v1/system/gc",
+                                "collects everything that has ended",
+                                void.class,
+                                OperatorRoutes::collect)
+                        .needs(Rule.MANAGEMENT),
                 Route.write(
-                        "PUT",
-                        "/v1/system/reconcile/summaries",
-                        "does nothing: summaries are always computed",
-                        void.class,
-                        call -> CompletableFuture.completedFuture(new Written(0, null))));
+                                "PUT",
+                                "/v1/system/reconcile/summaries",
+                                "does nothing: summaries are always computed",
+                                void.class,
+                                call -> CompletableFuture.completedFuture(new Written(0, null)))
+                        .needs(Rule.MANAGEMENT));
     }
 
     private static RaftConfiguration raft(Call call) {

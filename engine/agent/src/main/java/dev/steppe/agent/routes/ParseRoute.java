@@ -10,12 +10,14 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.hcl.Functions;
 import dev.steppe.jobfile.JobFileReader;
 import dev.steppe.jobfile.JobFileReading;
 import dev.steppe.jobfile.JobVariables;
 import dev.steppe.jobspec.JobDocumentWriter;
+import dev.steppe.model.acl.Capability;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,7 @@ final class ParseRoute {
 
     static Route route() {
         return Route.write("PUT", PATH, "turns a job file in HCL into a job in JSON", ApiJob.class, ParseRoute::parse)
+                .needs(Rule.of(Capability.PARSE_JOB).or(Rule.of(Capability.REGISTER_JOB)))
                 .reading(Field.text("JobHCL"), Field.text("Variables"), Field.flag("Canonicalize"));
     }
 

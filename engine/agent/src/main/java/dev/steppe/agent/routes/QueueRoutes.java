@@ -8,9 +8,11 @@ import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.ServerAddresses;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.QueueStatus;
@@ -32,12 +34,14 @@ final class QueueRoutes {
                                 "lists the first waiting jobs of each node pool, and sums up what all of them need",
                                 ApiQueue.class,
                                 QueueRoutes::queue)
+                        .needs(Rule.anywhere(Capability.READ_JOB).or(Rule.of(Capability.NODE_READ)))
                         .with("node_pool", "limit"),
                 Route.report(
-                        "/v1/job/{job}/queue",
-                        "shows the place of a job in the queue; null if it does not wait",
-                        ApiQueue.WaitingJob.class,
-                        QueueRoutes::ofJob));
+                                "/v1/job/{job}/queue",
+                                "shows the place of a job in the queue; null if it does not wait",
+                                ApiQueue.WaitingJob.class,
+                                QueueRoutes::ofJob)
+                        .needs(Capability.READ_JOB));
     }
 
     private static ApiQueue queue(Call call) {
@@ -49,10 +53,13 @@ final class QueueRoutes {
                 status.jobs().stream()
                         .filter(job -> job.place().number() <= limit)
                         .filter(job -> pool.isEmpty() || pool.equals(job.place().nodePool()))
+                        .filter(job -> call.rights()
+                                .allows(Capability.READ_JOB, job.job().namespace()))
                         .map(job -> ApiQueue.WaitingJob.of(job, call.region().ids()))
                         .toList(),
                 status.demand().stream()
                         .filter(sum -> pool.isEmpty() || pool.equals(sum.nodePool()))
+                        .filter(sum -> call.rights().allows(Capability.NODE_READ)) // The sums are over all namespaces.
                         .map(ApiQueue.Demand::of)
                         .toList());
     }

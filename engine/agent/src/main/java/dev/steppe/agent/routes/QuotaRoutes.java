@@ -13,6 +13,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.KeyValueTable.Row;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.state.StateView;
 import java.util.EnumSet;
@@ -31,24 +32,31 @@ final class QuotaRoutes {
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/quotas", "lists quotas", ApiQuota[].class, QuotaRoutes::list)
+                        .needs(Capability.QUOTA_READ)
                         .with(LISTING),
                 Route.read(
                                 "/v1/quota-usages",
                                 "lists the usage of each quota",
                                 ApiQuota.Consumption[].class,
                                 QuotaRoutes::listUsage)
+                        .needs(Capability.QUOTA_READ)
                         .with(LISTING),
                 Route.read(
-                        "/v1/quota/usage/{name}",
-                        "shows the usage of a quota",
-                        ApiQuota.Consumption.class,
-                        QuotaRoutes::showUsage),
-                Route.read("/v1/quota/{name}", "shows a quota", ApiQuota.class, QuotaRoutes::show),
+                                "/v1/quota/usage/{name}",
+                                "shows the usage of a quota",
+                                ApiQuota.Consumption.class,
+                                QuotaRoutes::showUsage)
+                        .needs(Capability.QUOTA_READ),
+                Route.read("/v1/quota/{name}", "shows a quota", ApiQuota.class, QuotaRoutes::show)
+                        .needs(Capability.QUOTA_READ),
                 Route.write("PUT", "/v1/quota", "creates or changes a quota", void.class, QuotaRoutes::put)
+                        .needs(Capability.QUOTA_WRITE)
                         .reading(QuotaJson.FIELDS),
                 Route.write("PUT", "/v1/quota/{name}", "creates or changes a quota", void.class, QuotaRoutes::put)
+                        .needs(Capability.QUOTA_WRITE)
                         .reading(QuotaJson.FIELDS),
-                Route.write("DELETE", "/v1/quota/{name}", "deletes an unused quota", void.class, QuotaRoutes::delete));
+                Route.write("DELETE", "/v1/quota/{name}", "deletes an unused quota", void.class, QuotaRoutes::delete)
+                        .needs(Capability.QUOTA_WRITE));
     }
 
     /** The write that gives the namespace the quota; an empty name takes its quota away. */

@@ -10,8 +10,10 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.Region;
+import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.JobSource;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -43,10 +45,11 @@ final class RolloutRoutes {
     List<Route> routes() {
         List<Route> routes = new ArrayList<>();
         routes.add(Route.fetch(
-                "/v1/rollout/{job}",
-                "shows the newest rollout of a job in all regions",
-                ApiRollout.class,
-                call -> command(call, "status")));
+                        "/v1/rollout/{job}",
+                        "shows the newest rollout of a job in all regions",
+                        ApiRollout.class,
+                        call -> command(call, "status"))
+                .needs(Capability.READ_JOB));
         Map<String, String> verbs = new TreeMap<>();
         verbs.put("hold", "pauses a rollout, whatever its regions wait for");
         verbs.put("resume", "resumes a rollout");
@@ -58,14 +61,24 @@ final class RolloutRoutes {
                         summary,
                         ApiRollout.class,
                         call -> command(call, verb).thenApply(rollout -> new Written(0, rollout)))
+                .needs(capability(verb))
                 .reading(Field.text("Region"))));
         routes.add(Route.write(
-                "PUT",
-                "/v1/rollout/{job}/retry",
-                "rolls the newest version out again in all regions",
-                ApiJob.Changed.class,
-                this::retry));
+                        "PUT",
+                        "/v1/rollout/{job}/retry",
+                        "rolls the newest version out again in all regions",
+                        ApiJob.Changed.class,
+                        this::retry)
+                .needs(Capability.REGISTER_JOB));
         return routes;
+    }
+
+    private static Capability capability(String verb) {
+        return switch (verb) {
+            case "release" -> Capability.UNBLOCK_DEPLOYMENT;
+            case "abort" -> Capability.FAIL_DEPLOYMENT;
+            default -> Capability.PAUSE_DEPLOYMENT;
+        };
     }
 
     private static CompletionStage<ApiRollout> command(Call call, String verb) {
@@ -127,6 +140,7 @@ final class RolloutRoutes {
             throw new RequestRefused(
                     ERROR, "version " + version + " of job " + key.id() + " " + reason + ": submit its job file");
         }
+        Call.require(TokenRules.maySubmit(call.rightsIn(region), submission));
         KeyValue stored = JobSource.storedFor(region.feed().state().view(), key, version);
         return JobWrites.register(
                 region,

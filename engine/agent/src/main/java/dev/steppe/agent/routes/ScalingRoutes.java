@@ -14,6 +14,7 @@ import dev.steppe.agent.routing.Inputs;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RefusalResponses;
 import dev.steppe.agent.state.RefusalResponses.Operation;
@@ -25,6 +26,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.jobspec.Times;
 import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -52,16 +54,18 @@ final class ScalingRoutes {
     List<Route> routes() {
         return List.of(
                 Route.read(
-                        "/v1/job/{job}/scale",
-                        "shows the counts of groups, and who changed them",
-                        JobScale.class,
-                        ScalingRoutes::show),
+                                "/v1/job/{job}/scale",
+                                "shows the counts of groups, and who changed them",
+                                JobScale.class,
+                                ScalingRoutes::show)
+                        .needs(Rule.of(Capability.READ_JOB_SCALING).or(Rule.of(Capability.READ_JOB))),
                 Route.write(
                                 "PUT",
                                 "/v1/job/{job}/scale",
                                 "changes the count of a group; without Count, only records an event",
                                 ApiJob.Changed.class,
                                 this::scale)
+                        .needs(Rule.of(Capability.SCALE_JOB).or(Rule.of(Capability.SUBMIT_JOB)))
                         .reading(
                                 Field.number("Count"),
                                 Field.object(

@@ -12,11 +12,14 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Prefixes;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.fsm.Namespaces;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateContent;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The route that finds rows by the beginning of their id. */
@@ -51,6 +55,7 @@ final class SearchRoutes {
                         "finds rows by the beginning of their id",
                         SearchResult.class,
                         SearchRoutes::search)
+                .needs(Rule.FILTERED)
                 .reading(Field.text("Prefix"), Field.text("Context"), ALLOW_STALE));
     }
 
@@ -64,18 +69,18 @@ final class SearchRoutes {
         Map<String, List<String>> matches = new LinkedHashMap<>();
         Map<String, Boolean> truncations = new LinkedHashMap<>();
         boolean isId = !prefix.isEmpty() && prefix.replace("-", "").chars().allMatch(HexFormat::isHexDigit);
-        for (String kind : context.equals("all") ? KINDS : List.of(context)) {
+        for (String kind : permitted(call, context.equals("all") ? KINDS : List.of(context))) {
             if (isId || kind.equals("jobs") || NAMED_KINDS.contains(kind)) {
                 List<String> found = new ArrayList<>();
                 if (kind.equals("jobs")) {
                     jobs(call, state, prefix, found);
                 } else if (NAMED_KINDS.contains(kind)) {
-                    names(kind, call.query().namespace(), state)
+                    names(kind, call, state)
                             .filter(name -> name.startsWith(prefix))
                             .limit(MATCHES_MAX + 1)
                             .forEach(found::add);
                 } else {
-                    rows(kind, Prefixes.of(prefix, call), call.query().namespace(), state, found);
+                    rows(kind, Prefixes.of(prefix, call), call.namespaces(Capability.READ_JOB), state, found);
                 }
                 truncations.put(kind, found.size() > MATCHES_MAX);
                 matches.put(kind, found.subList(0, Math.min(found.size(), MATCHES_MAX)));
@@ -94,42 +99,66 @@ final class SearchRoutes {
         return context.isEmpty() ? "all" : context;
     }
 
+    /** Those of {@code kinds} that the sender may search; refuses the request if there are none. */
+    static List<String> permitted(Call call, List<String> kinds) {
+        List<String> permitted = kinds.stream()
+                .filter(kind -> switch (kind) {
+                    case "nodes" -> call.rights().allows(Capability.NODE_READ);
+                    case "quotas" -> call.rights().allows(Capability.QUOTA_READ);
+                    default ->
+                        NAMED_KINDS.contains(kind)
+                                || Rule.listing(Capability.READ_JOB)
+                                        .allows(call, call.region().access().view());
+                })
+                .toList();
+        Call.require(!permitted.isEmpty());
+        return permitted;
+    }
+
     private static boolean isIn(String namespace, String own) {
         return namespace.equals("*") || namespace.equals(own);
     }
 
-    private static Stream<String> names(String kind, String namespace, RegionState state) {
+    private static Stream<String> names(String kind, Call call, RegionState state) {
+        String namespace = call.query().namespace();
+        Rights rights = call.rights();
         return switch (kind) {
-            case "namespaces" -> Namespaces.names(state.view()).stream();
-            case "node_pools" -> NodePoolRoutes.pools(state.view()).keySet().stream();
+            case "namespaces" ->
+                Namespaces.names(state.view()).stream()
+                        .filter(name -> rights.allowsAnything(Capability.Scope.NAMESPACE, name));
+            case "node_pools" ->
+                NodePoolRoutes.pools(state.view()).keySet().stream()
+                        .filter(name -> rights.allows(Capability.NODE_POOL_READ, name));
             case "quotas" -> Quota.TABLE.keys(state.view()).stream();
             case "vars" ->
                 state.view().keyValues(VariablePath.TABLE, "", Integer.MAX_VALUE).stream()
                         .map(row -> VariablePath.ofKey(row.key()))
-                        .filter(path -> isIn(namespace, path.namespace()))
+                        .filter(path -> isIn(namespace, path.namespace()) && VariableRoutes.isListed(rights, path))
                         .map(VariablePath::path);
             default ->
                 state.view().volumes().stream()
                         .filter(volume -> (volume.kind() == Volume.Kind.HOST) == kind.equals("host_volumes"))
                         .filter(volume -> isIn(namespace, volume.namespace()))
+                        .filter(volume -> VolumeRoutes.isListed(rights, volume.kind(), volume.namespace()))
                         .map(Volume::id);
         };
     }
 
     private static void jobs(Call call, RegionState state, String prefix, List<String> found) {
         JobWriter writer = new JobWriter(state.rows());
-        String namespace = call.query().namespace();
+        Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
         StateContent content = state.view().content();
         for (int at = content.jobFrom(0); at != StateContent.NONE; at = content.jobFrom(at + 1)) {
             JobKey key = content.jobKeyAt(at);
-            boolean isNamed = isIn(namespace, key.namespace());
+            boolean isNamed = namespaces.test(key.namespace());
             if (isNamed && key.id().startsWith(prefix) && found.size() <= MATCHES_MAX && writer.newest(key) != null) {
                 found.add(key.id());
             }
         }
     }
 
-    private static void rows(String kind, IdPrefix prefix, String namespace, RegionState state, List<String> found) {
+    private static void rows(
+            String kind, IdPrefix prefix, Predicate<String> namespaces, RegionState state, List<String> found) {
         PublicIds ids = state.rows().ids();
         StateContent content = state.view().content();
         switch (kind) {
@@ -138,8 +167,7 @@ final class SearchRoutes {
                         at != StateContent.NONE && found.size() <= MATCHES_MAX;
                         at = content.allocationFrom(at + 1)) {
                     if (prefix.matches(content.allocationAt(at).id())
-                            && isIn(
-                                    namespace,
+                            && namespaces.test(
                                     content.allocationAt(at).slot().job().namespace())) {
                         found.add(ids.text(content.allocationAt(at).id()));
                     }
@@ -150,7 +178,7 @@ final class SearchRoutes {
                         at != StateContent.NONE && found.size() <= MATCHES_MAX;
                         at = content.evaluationFrom(at + 1)) {
                     if (prefix.matchesEvaluation(content.evaluationAt(at).id())
-                            && isIn(namespace, content.evaluationAt(at).job().namespace())) {
+                            && namespaces.test(content.evaluationAt(at).job().namespace())) {
                         found.add(ids.evaluationText(content.evaluationAt(at).id()));
                     }
                 }
@@ -160,7 +188,7 @@ final class SearchRoutes {
                         at != StateContent.NONE && found.size() <= MATCHES_MAX;
                         at = content.deploymentFrom(at + 1)) {
                     if (prefix.matchesDeployment(content.deploymentAt(at).id())
-                            && isIn(namespace, content.deploymentAt(at).job().namespace())) {
+                            && namespaces.test(content.deploymentAt(at).job().namespace())) {
                         found.add(ids.deploymentText(content.deploymentAt(at).id()));
                     }
                 }

@@ -4,10 +4,12 @@ import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.object.Member;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.jobspec.NomadVersion;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.JobType;
 import dev.steppe.raft.api.RaftStatus;
@@ -43,34 +45,44 @@ final class ServerRoutes {
     List<Route> routes() {
         return List.of(
                 Route.report(
-                        "/v1/regions",
-                        "lists the regions",
-                        String[].class,
-                        call -> call.regions().allNames()),
+                                "/v1/regions",
+                                "lists the regions",
+                                String[].class,
+                                call -> call.regions().allNames())
+                        .needs(Rule.ANYONE),
+                Route.report("/v1/status/leader", "names the address of the leader", String.class, ServerRoutes::leader)
+                        .needs(Rule.ANYONE),
                 Route.report(
-                        "/v1/status/leader", "names the address of the leader", String.class, ServerRoutes::leader),
-                Route.report(
-                        "/v1/status/peers", "lists the addresses of the servers", String[].class, ServerRoutes::peers),
+                                "/v1/status/peers",
+                                "lists the addresses of the servers",
+                                String[].class,
+                                ServerRoutes::peers)
+                        .needs(Rule.ANYONE),
                 new Route(
-                        "GET",
-                        "/v1/agent/members",
-                        "lists the servers of all regions",
-                        List.of(ServerMembers.LOCAL),
-                        Member.All.class,
-                        new Route.Later(members::response)),
-                Route.report("/v1/agent/self", "shows this agent", AgentSelf.class, this::self),
-                Route.report("/v1/agent/servers", "lists addresses for clients", String[].class, ServerRoutes::peers),
+                                "GET",
+                                "/v1/agent/members",
+                                "lists the servers of all regions",
+                                List.of(ServerMembers.LOCAL),
+                                Member.All.class,
+                                new Route.Later(members::response))
+                        .needs(Capability.NODE_READ),
+                Route.report("/v1/agent/self", "shows this agent", AgentSelf.class, this::self)
+                        .needs(Capability.AGENT_READ),
+                Route.report("/v1/agent/servers", "lists addresses for clients", String[].class, ServerRoutes::peers)
+                        .needs(Capability.AGENT_READ),
                 health.route(),
                 Route.report(
-                        "/v1/agent/schedulers",
-                        "shows the planners of this server",
-                        AgentSelf.Planners.class,
-                        this::planners),
+                                "/v1/agent/schedulers",
+                                "shows the planners of this server",
+                                AgentSelf.Planners.class,
+                                this::planners)
+                        .needs(Capability.AGENT_READ),
                 Route.report(
-                        "/v1/agent/schedulers/config",
-                        "shows how many planners this server has",
-                        AgentSelf.PlannerSettings.class,
-                        ServerRoutes::plannerSettings));
+                                "/v1/agent/schedulers/config",
+                                "shows how many planners this server has",
+                                AgentSelf.PlannerSettings.class,
+                                ServerRoutes::plannerSettings)
+                        .needs(Capability.AGENT_READ));
     }
 
     static List<Membership.Server> servers(Region region) {

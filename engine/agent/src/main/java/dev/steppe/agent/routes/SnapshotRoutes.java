@@ -13,11 +13,13 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.snapshot.SnapshotUpload;
 import dev.steppe.agent.snapshot.SnapshotWriter;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import dev.steppe.state.StateView;
@@ -61,20 +63,23 @@ final class SnapshotRoutes {
     List<Route> routes() {
         return List.of(
                 new Route(
-                        "GET",
-                        ApiPaths.REGION_SNAPSHOT,
-                        "saves the state of the region, as a tar archive in gzip",
-                        List.of(),
-                        void.class,
-                        new Route.Streaming((call, exchange) -> start(saves, exchange, () -> save(call, exchange)))),
+                                "GET",
+                                ApiPaths.REGION_SNAPSHOT,
+                                "saves the state of the region, as a tar archive in gzip",
+                                List.of(),
+                                void.class,
+                                new Route.Streaming(
+                                        (call, exchange) -> start(saves, exchange, () -> save(call, exchange))))
+                        .needs(Capability.SNAPSHOT_SAVE),
                 new Route(
-                        "PUT",
-                        ApiPaths.REGION_SNAPSHOT,
-                        "replaces the state of the region by the saved one in the body",
-                        List.of(),
-                        void.class,
-                        new Route.Streaming(
-                                (call, exchange) -> start(restores, exchange, () -> restore(call, exchange)))));
+                                "PUT",
+                                ApiPaths.REGION_SNAPSHOT,
+                                "replaces the state of the region by the saved one in the body",
+                                List.of(),
+                                void.class,
+                                new Route.Streaming(
+                                        (call, exchange) -> start(restores, exchange, () -> restore(call, exchange))))
+                        .needs(Rule.MANAGEMENT));
     }
 
     private void start(Semaphore permits, Exchange exchange, Transfer transfer) {

@@ -13,6 +13,7 @@ import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.JobSource;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
@@ -36,6 +37,7 @@ final class SubmissionRoutes {
                         "shows the file that a version was made of",
                         ApiJob.Submission.class,
                         SubmissionRoutes::show)
+                .needs(Capability.READ_JOB)
                 .with("version");
     }
 

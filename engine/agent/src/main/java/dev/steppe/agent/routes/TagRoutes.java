@@ -15,6 +15,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.TagDetails;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobVersion;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -34,12 +35,14 @@ final class TagRoutes {
     List<Route> routes() {
         return List.of(
                 Route.write("PUT", PATH, "names a version", ApiJob.Tag.class, this::tag)
+                        .needs(Capability.TAG_JOB_VERSION)
                         .reading(
                                 JobWrites.JOB_ID,
                                 Field.ofPath("Name", "tag"),
                                 Field.number("Version"),
                                 Field.text("Description")),
-                Route.write("DELETE", PATH, "removes a name", ApiJob.Tag.class, TagRoutes::untag));
+                Route.write("DELETE", PATH, "removes a name", ApiJob.Tag.class, TagRoutes::untag)
+                        .needs(Capability.TAG_JOB_VERSION));
     }
 
     private CompletionStage<Written> tag(Call call) {

@@ -17,12 +17,14 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.CheckResult;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.TaskStates;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -58,18 +60,20 @@ final class TaskRoutes {
         Collections.addAll(
                 routes,
                 new Route(
-                        "GET",
-                        "/v1/client/fs/logs/{id}",
-                        "shows or follows the output of a task",
-                        List.of("task", "type", "follow", "offset", "origin", "plain"),
-                        LogFrame.class,
-                        new Route.Streaming(this::logs)),
+                                "GET",
+                                "/v1/client/fs/logs/{id}",
+                                "shows or follows the output of a task",
+                                List.of("task", "type", "follow", "offset", "origin", "plain"),
+                                LogFrame.class,
+                                new Route.Streaming(this::logs))
+                        .needs(rule(Capability.READ_LOGS).or(rule(Capability.READ_FS))),
                 Route.write(
                                 "PUT",
                                 "/v1/client/allocation/{id}/restart",
                                 "starts tasks again",
                                 ApiAllocation.Acknowledged.class,
                                 TaskRoutes::restart)
+                        .needs(rule(Capability.ALLOC_LIFECYCLE))
                         .reading(Field.text("TaskName"), Field.flag("AllTasks")),
                 Route.write(
                                 "PUT",
@@ -77,6 +81,7 @@ final class TaskRoutes {
                                 "sends a signal to tasks",
                                 ApiAllocation.Acknowledged.class,
                                 TaskRoutes::signal)
+                        .needs(rule(Capability.ALLOC_LIFECYCLE))
                         .reading(Field.text("Task"), Field.text("Signal")));
         return routes;
     }
@@ -84,15 +89,36 @@ final class TaskRoutes {
     private static List<Route> reports() {
         return List.of(
                 Route.fetch(
-                        "/v1/client/allocation/{id}/checks",
-                        "shows the checks of an allocation",
-                        ApiAllocation.Checks.class,
-                        TaskRoutes::checks),
+                                "/v1/client/allocation/{id}/checks",
+                                "shows the checks of an allocation",
+                                ApiAllocation.Checks.class,
+                                TaskRoutes::checks)
+                        .needs(rule(Capability.READ_JOB)),
                 Route.fetch(
-                        statesPath("{id}"),
-                        "shows the states and events of the tasks of an allocation",
-                        ApiTaskState.ByTask.class,
-                        TaskRoutes::states));
+                                statesPath("{id}"),
+                                "shows the states and events of the tasks of an allocation",
+                                ApiTaskState.ByTask.class,
+                                TaskRoutes::states)
+                        .needs(rule(Capability.READ_JOB)));
+    }
+
+    /** Needs the capability in the namespace of the allocation that the path names. */
+    static Rule rule(Capability capability) {
+        return Rule.of(capability, (call, view) -> namespace(call, call.path("id")));
+    }
+
+    /** The namespace of the allocation with this public id. */
+    static String namespace(Call call, String allocation) {
+        AllocationId id = call.region().ids().allocation(allocation);
+        String namespace = id == null ? null : call.region().access().namespaceOf(id);
+        if (namespace == null) {
+            throw unknown(allocation);
+        }
+        return namespace;
+    }
+
+    private static RequestRefused unknown(String allocation) {
+        return new RequestRefused(NOT_FOUND, "Unknown allocation \"" + allocation + "\"");
     }
 
     static Allocation row(Call call) {
@@ -100,7 +126,7 @@ final class TaskRoutes {
         AllocationId id = state.rows().ids().allocation(call.path("id"));
         Allocation row = id == null ? null : state.view().allocation(id);
         if (row == null) {
-            throw new RequestRefused(NOT_FOUND, "Unknown allocation \"" + call.path("id") + "\"");
+            throw unknown(call.path("id"));
         }
         return row;
     }

@@ -17,6 +17,7 @@ import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.jobspec.NomadVersion;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -32,19 +33,21 @@ final class UsageRoutes {
     static List<Route> routes() {
         return List.of(
                 new Route(
-                        "GET",
-                        "/v1/client/allocation/{id}/stats",
-                        "shows what an allocation uses",
-                        List.of(),
-                        AllocationStats.class,
-                        new Route.Later(call -> response(call, allocation(call)))),
+                                "GET",
+                                "/v1/client/allocation/{id}/stats",
+                                "shows what an allocation uses",
+                                List.of(),
+                                AllocationStats.class,
+                                new Route.Later(call -> response(call, allocation(call))))
+                        .needs(TaskRoutes.rule(Capability.READ_JOB)),
                 new Route(
-                        "GET",
-                        "/v1/client/stats",
-                        "shows what a node uses",
-                        List.of("node_id"),
-                        NodeStats.class,
-                        new Route.Later(call -> response(call, node(call)))));
+                                "GET",
+                                "/v1/client/stats",
+                                "shows what a node uses",
+                                List.of("node_id"),
+                                NodeStats.class,
+                                new Route.Later(call -> response(call, node(call))))
+                        .needs(Capability.NODE_READ));
     }
 
     private static CompletionStage<Response> response(Call call, CompletionStage<?> usage) {

@@ -9,6 +9,7 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
@@ -17,6 +18,8 @@ import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.jobspec.Times;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.keyvalue.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,14 +49,17 @@ final class VariableRoutes {
                                 "lists variables without their items",
                                 ApiVariable.Stub[].class,
                                 VariableRoutes::list)
+                        .needs(Rule.FILTERED)
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
-                Route.read("/v1/var/{variable}", "shows a variable", ApiVariable.class, VariableRoutes::show),
+                Route.read("/v1/var/{variable}", "shows a variable", ApiVariable.class, VariableRoutes::show)
+                        .needs(rule(Capability.VARIABLE_READ)),
                 Route.write(
                                 "PUT",
                                 "/v1/var/{variable}",
                                 "writes or locks a variable; status 409 if cas is not its index, or a lock forbids it",
                                 ApiVariable.class,
                                 call -> VariableWrites.put(call, path(call), wallClock))
+                        .needs(rule(Capability.VARIABLE_WRITE))
                         .reading(
                                 Field.text("Path"),
                                 Field.object("Items"),
@@ -69,7 +75,18 @@ final class VariableRoutes {
                                 "removes a variable; status 204, or 409 as above",
                                 void.class,
                                 call -> VariableWrites.remove(call, path(call), wallClock))
+                        .needs(rule(Capability.VARIABLE_DESTROY))
                         .with("cas"));
+    }
+
+    private static Rule rule(Capability capability) {
+        return (call, view) ->
+                call.rights().allowsVariable(capability, call.query().namespace(), call.path(PARAMETER));
+    }
+
+    /** Whether lists and searches show the variable. */
+    static boolean isListed(Rights rights, VariablePath path) {
+        return rights.allowsVariable(Capability.VARIABLE_LIST, path.namespace(), path.path());
     }
 
     /** Refuses what no variable can be called. */
@@ -90,7 +107,10 @@ final class VariableRoutes {
                 state,
                 () -> {
                     List<KeyValue> rows = new ArrayList<>(state.view().keyValues(place, "", Integer.MAX_VALUE));
-                    rows.removeIf(row -> !VariablePath.ofKey(row.key()).path().startsWith(prefix));
+                    rows.removeIf(row -> {
+                        VariablePath path = VariablePath.ofKey(row.key());
+                        return !path.path().startsWith(prefix) || !isListed(call.rights(), path);
+                    });
                     return Listing.of(ApiVariable.Stub.class, KeyValue::key, VariableRoutes::stub)
                             .write(rows.stream(), call.query());
                 },

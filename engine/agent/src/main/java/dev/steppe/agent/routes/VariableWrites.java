@@ -23,6 +23,7 @@ import dev.steppe.fsm.Namespaces;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.VariableLock;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateView;
@@ -255,11 +256,13 @@ final class VariableWrites {
         };
     }
 
-    /** The current value, or a variable without items if there is none. */
+    /** The current value, without items if there is none or the sender may not read it. */
     private Written conflict(StateView view, @Nullable KeyValue row) {
         ApiVariable current = row == null
                 ? new ApiVariable(new ApiVariable.Stub(path.namespace(), path.path(), 0, 0, 0, 0), Map.of(), null)
-                : VariableRoutes.whole(call.region(), row, null);
+                : call.rights().allowsVariable(Capability.VARIABLE_READ, path.namespace(), path.path())
+                        ? VariableRoutes.whole(call.region(), row, null)
+                        : new ApiVariable(VariableRoutes.stub(row), null, null);
         return new Written(CONFLICT, Math.max(1, view.index()), current);
     }
 }

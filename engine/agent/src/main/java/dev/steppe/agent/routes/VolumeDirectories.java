@@ -10,6 +10,7 @@ import dev.steppe.agent.object.ApiVolume;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.base.OperatingFault;
@@ -48,6 +49,7 @@ final class VolumeDirectories {
                                                 call.query().text("name"),
                                                 path(call))
                                         .thenApply(VolumeDirectories::written))
+                        .needs(Rule.MANAGEMENT)
                         .with("node_id", "name", "path"),
                 Route.write(
                                 "DELETE",
@@ -56,6 +58,7 @@ final class VolumeDirectories {
                                 ApiVolume.Directory.class,
                                 call -> remove(client(call), call.path("volume"))
                                         .thenApply(unused -> written("")))
+                        .needs(Rule.MANAGEMENT)
                         .with("node_id"));
     }
 

@@ -15,6 +15,7 @@ import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RefusalResponses;
 import dev.steppe.agent.state.Region;
@@ -24,6 +25,8 @@ import dev.steppe.command.Command;
 import dev.steppe.fsm.Namespaces;
 import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.VolumeDetails;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.Equipment;
@@ -86,11 +89,17 @@ final class VolumeRoutes {
                     Field.computed("ModifyTime")),
             JobWrites.POLICY_OVERRIDE);
 
+    private static final Rule LIST =
+            Rule.FILTERED.and((call, view) -> !call.query().text("type").equals(words(Kind.CSI))
+                    || call.query().namespace().equals("*")
+                    || isListed(call.rights(), Kind.CSI, call.query().namespace()));
+
     private VolumeRoutes() {}
 
     static List<Route> routes() {
         return List.of(
                 Route.read("/v1/volumes", "lists registered volumes", ApiVolume.Stub[].class, VolumeRoutes::list)
+                        .needs(LIST)
                         .with(
                                 "type",
                                 "prefix",
@@ -106,15 +115,19 @@ final class VolumeRoutes {
                                 "lists the CSI plugins of nodes",
                                 ApiVolume.Plugin[].class,
                                 VolumeRoutes::plugins)
+                        .needs(Capability.PLUGIN_LIST)
                         .with("type", "prefix"),
-                Route.read("/v1/volume/host/{id}", "shows a host volume", ApiVolume.class, show(Kind.HOST)),
-                Route.read("/v1/volume/csi/{id}", "shows a CSI volume", ApiVolume.class, show(Kind.CSI)),
+                Route.read("/v1/volume/host/{id}", "shows a host volume", ApiVolume.class, show(Kind.HOST))
+                        .needs(Capability.HOST_VOLUME_READ),
+                Route.read("/v1/volume/csi/{id}", "shows a CSI volume", ApiVolume.class, show(Kind.CSI))
+                        .needs(Capability.CSI_READ_VOLUME),
                 Route.write(
                                 "PUT",
                                 "/v1/volume/host/register",
                                 "registers a directory of a node, or changes it",
                                 ApiVolume.Registered.class,
                                 VolumeRoutes::register)
+                        .needs(storing(Capability.HOST_VOLUME_REGISTER))
                         .reading(FIELDS),
                 Route.write(
                                 "PUT",
@@ -122,6 +135,7 @@ final class VolumeRoutes {
                                 "makes a directory on a node, and registers it",
                                 ApiVolume.Registered.class,
                                 VolumeRoutes::create)
+                        .needs(storing(Capability.HOST_VOLUME_CREATE))
                         .reading(FIELDS),
                 Route.write(
                                 "DELETE",
@@ -129,13 +143,41 @@ final class VolumeRoutes {
                                 "removes an unused host volume, and the directory that was created for it",
                                 ApiVolume.Deleted.class,
                                 delete(Kind.HOST))
+                        .needs(Capability.HOST_VOLUME_DELETE)
                         .with("force"),
                 Route.write(
-                        "DELETE",
-                        "/v1/volume/csi/{id}",
-                        "removes an unused CSI volume; its data stay",
-                        ApiVolume.Deleted.class,
-                        delete(Kind.CSI)));
+                                "DELETE",
+                                "/v1/volume/csi/{id}",
+                                "removes an unused CSI volume; its data stay",
+                                ApiVolume.Deleted.class,
+                                delete(Kind.CSI))
+                        .needs(Capability.CSI_WRITE_VOLUME));
+    }
+
+    /** Whether lists and searches show the volumes of a namespace. */
+    static boolean isListed(Rights rights, Kind kind, String namespace) {
+        return kind == Kind.HOST
+                ? rights.allows(Capability.HOST_VOLUME_READ, namespace)
+                : rights.allows(Capability.CSI_LIST_VOLUME, namespace)
+                        || rights.allows(Capability.CSI_READ_VOLUME, namespace)
+                        || rights.allows(Capability.LIST_JOBS, namespace);
+    }
+
+    /** A client knows a directory by the id alone, so the capability is needed in every namespace that has the id. */
+    private static Rule storing(Capability capability) {
+        return Rule.anywhere(capability).and((call, view) -> {
+            Description wanted = wanted(call);
+            return call.rights().allows(capability, namespace(call, wanted))
+                    && view.volumes().stream()
+                            .filter(volume -> volume.id().equals(wanted.text("ID")))
+                            .allMatch(volume ->
+                                    volume.kind() == Kind.HOST && call.rights().allows(capability, volume.namespace()));
+        });
+    }
+
+    private static String namespace(Call call, Description wanted) {
+        String named = wanted.text("Namespace");
+        return named.isEmpty() ? call.query().namespace() : named;
     }
 
     private static Found list(Call call, RegionState state) {
@@ -146,6 +188,7 @@ final class VolumeRoutes {
                     Query query = call.query();
                     List<Volume> rows = new ArrayList<>(state.view().volumes());
                     rows.removeIf(volume -> !isNamed(volume, query.namespace())
+                            || !isListed(call.rights(), volume.kind(), volume.namespace())
                             || !volume.id().startsWith(query.text("prefix"))
                             || !isRequested(type, words(volume.kind()))
                             || !isRequested(query.text("node_pool"), nodePool(volume, state))
@@ -342,8 +385,7 @@ final class VolumeRoutes {
 
     /** {@code path} is empty if the node's client is to make the directory. */
     private static CompletionStage<Written> store(Call call, Description wanted, NodeRow node, String path) {
-        String named = wanted.text("Namespace");
-        String namespace = named.isEmpty() ? call.query().namespace() : named;
+        String namespace = namespace(call, wanted);
         // Apply checks it as well, but by then the directory has been made.
         if (!Namespaces.exists(call.region().feed().state().view(), namespace)) {
             throw call.region()

@@ -1,6 +1,7 @@
 package dev.steppe.agent.routing;
 
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,12 +12,17 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Regions;
 import dev.steppe.jobspec.Jackson;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.state.StateView;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * One request at its route.
@@ -40,6 +46,48 @@ public record Call(
     /** What the sender may do. */
     public Rights rights() {
         return caller.rights();
+    }
+
+    /** What the sender may do now in {@code other}, a region of this process. */
+    public Rights rightsIn(Region other) {
+        return caller.resolver().rights(other, caller.secret());
+    }
+
+    /** The same request with the rights that its token has now. */
+    public Call withCurrentRights() {
+        return new Call(region, regions, path, query, body, inputs, options, caller.with(rightsIn(region)));
+    }
+
+    /**
+     * Refuses the request unless the rule of its route admits it. Without a rule, not even a management token passes.
+     */
+    public void authorize(StateView view) {
+        Rule rule = caller.rule();
+        require(
+                rule == null
+                        ? rights().status() == Rights.Status.DISABLED
+                        : rights().isManagement() || rule.allows(this, view));
+    }
+
+    /** Refuses the request for lack of rights unless {@code isAllowed}. */
+    public static void require(boolean isAllowed) {
+        if (!isAllowed) {
+            throw new RequestRefused(FORBIDDEN, "Permission denied");
+        }
+    }
+
+    /** Selects the namespaces that the query names and in which the sender has the capability. For one thread. */
+    public Predicate<String> namespaces(Capability capability) {
+        String named = query.namespace();
+        if (!named.equals("*")) {
+            return rights().allows(capability, named) ? named::equals : namespace -> false;
+        }
+        if (rights().isManagement()) {
+            return namespace -> true;
+        }
+        Map<String, Boolean> decided = new HashMap<>(); // look-up only
+        Function<String, Boolean> decide = namespace -> rights().allows(capability, namespace);
+        return namespace -> decided.computeIfAbsent(namespace, decide);
     }
 
     /** The value of a parameter in the path. */

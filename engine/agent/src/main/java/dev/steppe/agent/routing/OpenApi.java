@@ -34,7 +34,8 @@ public final class OpenApi {
 
     /** Serves the document. */
     public Route route() {
-        return Route.report("/v1/openapi.json", "describes this API", Document.class, call -> document());
+        return Route.report("/v1/openapi.json", "describes this API", Document.class, call -> document())
+                .needs(Rule.ANYONE);
     }
 
     private Document document() {

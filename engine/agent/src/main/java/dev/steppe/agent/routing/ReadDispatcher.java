@@ -13,6 +13,7 @@ import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.ResponseCache;
 import dev.steppe.agent.state.ResponseCache.Known;
+import dev.steppe.model.acl.Rights;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -31,17 +32,23 @@ public final class ReadDispatcher {
         this.workers = workers;
     }
 
-    /** The response to a request whose equal was answered in the same state of {@code own}; null if there is none. */
-    public static @Nullable Response known(Region own, Request request) {
-        if (!request.method().equals("GET") || ResponseCache.hasOwnTerms(request.query())) {
+    /**
+     * The response to a request whose equal was answered for equal rights, in the same state of {@code own}; null if
+     * there is none. The rule of the route has admitted that request, so it admits this one.
+     */
+    public static @Nullable Response known(Region own, Request request, Rights rights) {
+        if (!request.method().equals("GET")
+                || request.body().bytes().length > 0
+                || ResponseCache.hasOwnTerms(request.query())) {
             return null;
         }
-        String key = ResponseCache.key(request.path(), request.query());
+        ResponseCache.Key key =
+                new ResponseCache.Key(ResponseCache.key(request.path(), request.query()), rights.fingerprint());
         Known known = recent(own, key, own.feed().state(), true);
         return known == null || !own.barrier().isOpen() ? null : known.response();
     }
 
-    private static @Nullable Known recent(Region region, String key, RegionState state, boolean hasLeader) {
+    private static @Nullable Known recent(Region region, ResponseCache.Key key, RegionState state, boolean hasLeader) {
         return region.responseCache()
                 .findRecent(key, state, hasLeader, region.feed().writtenIndex(), System.nanoTime());
     }
@@ -74,7 +81,7 @@ public final class ReadDispatcher {
                         if (!isCurrent) {
                             throw Region.noLeader();
                         }
-                        respondLocally(read, call, request, exchange);
+                        respondLocally(read, call.withCurrentRights(), request, exchange);
                     } catch (RuntimeException fault) {
                         exchange.respond(Responses.refusal(fault));
                     }
@@ -85,7 +92,13 @@ public final class ReadDispatcher {
         Region region = call.region();
         long after = call.query().index();
         long waitMs = call.query().waitMs();
-        String key = ResponseCache.key(request.path(), request.query());
+        String text = ResponseCache.key(request.path(), request.query());
+        // A body may name the namespace.
+        ResponseCache.Key key = new ResponseCache.Key(
+                request.body().bytes().length == 0
+                        ? text
+                        : text + " " + call.query().namespace(),
+                call.rights().fingerprint());
         RegionState state = region.feed().state();
         Known known = after == 0
                 ? recent(region, key, state, hasLeader(region))
@@ -114,9 +127,19 @@ public final class ReadDispatcher {
         exchange.onClosed(giveUp);
     }
 
-    private record Query(Route.Read read, Call call, String key, Exchange exchange) {}
+    private record Query(Route.Read read, Call call, ResponseCache.Key key, Exchange exchange) {
+        Query withCurrentRights() {
+            Call current = call.withCurrentRights();
+            return new Query(
+                    read,
+                    current,
+                    new ResponseCache.Key(key.request(), current.rights().fingerprint()),
+                    exchange);
+        }
+    }
 
-    private void respondToBlocked(Query query) {
+    private void respondToBlocked(Query blocked) {
+        Query query = blocked.withCurrentRights();
         try {
             Region region = query.call().region();
             RegionState state = region.feed().state();
@@ -164,8 +187,9 @@ public final class ReadDispatcher {
                 }));
     }
 
-    /** Restored rows keep their old indexes, and the index of a response must not go back. */
     private static Found find(Route.Read read, Call call, RegionState state) {
+        call.authorize(state.view());
+        // Restored rows keep their old indexes, and the index of a response must not go back.
         return read.read().apply(call, state).notBefore(state.view().shift().restoreIndex());
     }
 }

@@ -6,6 +6,7 @@ import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.model.acl.Capability;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -24,12 +25,20 @@ import org.jspecify.annotations.Nullable;
  * @param inputs the parameters of the query and the fields of the body that it reads; any other is rejected
  * @param result the class of the response: an array class for a list, {@code void.class} if it has no body
  * @param endpoint computes the response
+ * @param rule the rights that a request needs; without a rule, every request is refused while ACLs are on
  */
-public record Route(String method, String path, String summary, Inputs inputs, Class<?> result, Endpoint endpoint) {
+public record Route(
+        String method,
+        String path,
+        String summary,
+        Inputs inputs,
+        Class<?> result,
+        Endpoint endpoint,
+        @Nullable Rule rule) {
     /** A route that reads {@code parameters} of the query, and no body. */
     public Route(
             String method, String path, String summary, List<String> parameters, Class<?> result, Endpoint endpoint) {
-        this(method, path, summary, Inputs.NONE.withParameters(parameters), result, endpoint);
+        this(method, path, summary, Inputs.NONE.withParameters(parameters), result, endpoint, null);
     }
 
     /** How a route answers. */
@@ -104,8 +113,8 @@ public record Route(String method, String path, String summary, Inputs inputs, C
     }
 
     /**
-     * The same read, whose responses follow from the request and the state of its region alone: equal requests share a
-     * response while the state is the same.
+     * The same read, whose responses follow from the request and the state of its region alone: equal requests with
+     * equal rights share a response while the state is the same.
      */
     public Route shared() {
         return sharing(EnumSet.allOf(Table.class));
@@ -118,13 +127,23 @@ public record Route(String method, String path, String summary, Inputs inputs, C
 
     private Route sharing(Set<Table> tables) {
         return endpoint instanceof Read own
-                ? new Route(method, path, summary, inputs, result, new Read(own.read(), tables))
+                ? new Route(method, path, summary, inputs, result, new Read(own.read(), tables), rule)
                 : this;
+    }
+
+    /** The same route for requests that {@code newRule} admits. */
+    public Route needs(Rule newRule) {
+        return new Route(method, path, summary, inputs, result, endpoint, newRule);
+    }
+
+    /** The same with {@link Rule#of(Capability)}. */
+    public Route needs(Capability capability) {
+        return needs(Rule.of(capability));
     }
 
     /** The same route with these parameters in its query. */
     public Route with(String... names) {
-        return new Route(method, path, summary, inputs.withParameters(List.of(names)), result, endpoint);
+        return new Route(method, path, summary, inputs.withParameters(List.of(names)), result, endpoint, rule);
     }
 
     /** The same route with these fields in its body. */
@@ -133,6 +152,6 @@ public record Route(String method, String path, String summary, Inputs inputs, C
     }
 
     public Route reading(List<Field> fields) {
-        return new Route(method, path, summary, inputs.withFields(fields), result, endpoint);
+        return new Route(method, path, summary, inputs.withFields(fields), result, endpoint, rule);
     }
 }

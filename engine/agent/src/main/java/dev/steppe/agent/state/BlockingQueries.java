@@ -28,9 +28,9 @@ public final class BlockingQueries {
     private final AtomicInteger freeCount;
     private final Consumer<List<BlockingQuery>> wake;
     /** Reads of whole tables, by what must change, and by the key of the request. */
-    private final Map<Interest, Map<String, Group>> ofTables = new LinkedHashMap<>();
+    private final Map<Interest, Map<ResponseCache.Key, Group>> ofTables = new LinkedHashMap<>();
     /** The same for reads of single rows; a new state costs only those whose rows it changed. */
-    private final Map<Interest, Map<String, Group>> ofRows = new LinkedHashMap<>();
+    private final Map<Interest, Map<ResponseCache.Key, Group>> ofRows = new LinkedHashMap<>();
 
     /**
      * No reads yet.
@@ -47,7 +47,7 @@ public final class BlockingQueries {
 
     /** A waiting read. */
     public static final class BlockingQuery {
-        private final String key;
+        private final ResponseCache.Key key;
         private final Function<RegionState, Found> read;
         private final long after;
         private final Interest interest;
@@ -65,7 +65,7 @@ public final class BlockingQueries {
          * @param response computes the response and sends it
          */
         public BlockingQuery(
-                String key,
+                ResponseCache.Key key,
                 Function<RegionState, Found> read,
                 long after,
                 Interest interest,
@@ -150,7 +150,7 @@ public final class BlockingQueries {
         return () -> executor.execute(() -> finish(query, false));
     }
 
-    private Map<Interest, Map<String, Group>> groupsOf(BlockingQuery query) {
+    private Map<Interest, Map<ResponseCache.Key, Group>> groupsOf(BlockingQuery query) {
         return query.interest instanceof Tables ? ofTables : ofRows;
     }
 
@@ -162,7 +162,8 @@ public final class BlockingQueries {
     /** There is a new state; {@code touched} are the rows that changed, null if any may have. */
     void onState(RegionState state, @Nullable Set<Interest> touched) {
         List<BlockingQuery> answered = new ArrayList<>();
-        Consumer<Map<String, Group>> collect = byKey -> byKey.values().forEach(group -> group.collect(state, answered));
+        Consumer<Map<ResponseCache.Key, Group>> collect =
+                byKey -> byKey.values().forEach(group -> group.collect(state, answered));
         ofTables.values().forEach(collect);
         if (touched == null) {
             ofRows.values().forEach(collect);
@@ -186,7 +187,7 @@ public final class BlockingQueries {
 
     private void remove(BlockingQuery query) {
         query.isOver = true;
-        Map<String, Group> byKey = groupsOf(query).getOrDefault(query.interest, Map.of());
+        Map<ResponseCache.Key, Group> byKey = groupsOf(query).getOrDefault(query.interest, Map.of());
         Group group = byKey.get(query.key);
         if (group != null) {
             group.reads.remove(query);

@@ -67,6 +67,12 @@ public interface RegionAccess {
         return row == null ? null : client(row.nodeId());
     }
 
+    /** The namespace of an allocation; null if it is not known here. */
+    default @Nullable String namespaceOf(AllocationId id) {
+        Allocation row = view().allocation(id);
+        return row == null ? null : row.slot().job().namespace();
+    }
+
     /** The clients of this process. */
     default List<NodeClient> clients() {
         return List.of();

@@ -2,6 +2,7 @@ package dev.steppe.agent.state;
 
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.model.acl.Rights;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,10 +23,18 @@ public final class ResponseCache {
 
     private static final long BACKLOG_MEMORY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Map<String, Known> byRequest = new ConcurrentHashMap<>(); // look-up only
+    private final Map<Key, Known> byRequest = new ConcurrentHashMap<>(); // look-up only
     private final AtomicLong byteCount = new AtomicLong();
     /** When requests last queued up; null if they never did. */
     private volatile @Nullable Long backlogNs;
+
+    /**
+     * What requests that share a response have in common.
+     *
+     * @param request see {@link ResponseCache#key}
+     * @param rights the {@linkplain Rights#fingerprint fingerprint} of the sender's rights
+     */
+    public record Key(String request, String rights) {}
 
     /**
      * A response.
@@ -72,7 +81,7 @@ public final class ResponseCache {
     }
 
     /** The response that still holds in {@code state}; null if there is none. */
-    public @Nullable Known find(String key, RegionState state, boolean hasLeader) {
+    public @Nullable Known find(Key key, RegionState state, boolean hasLeader) {
         Known known = byRequest.get(key);
         return known != null
                         && known.hasLeader() == hasLeader
@@ -90,7 +99,7 @@ public final class ResponseCache {
      * A response that holds, or after a backlog one that held a moment ago and has everything up to
      * {@code writtenIndex}; null if there is none.
      */
-    public @Nullable Known findRecent(String key, RegionState state, boolean hasLeader, long writtenIndex, long nowNs) {
+    public @Nullable Known findRecent(Key key, RegionState state, boolean hasLeader, long writtenIndex, long nowNs) {
         Known known = byRequest.get(key);
         Long busyNs = backlogNs;
         boolean isRecent = known != null
@@ -103,7 +112,7 @@ public final class ResponseCache {
     }
 
     /** Keeps a response in place of an earlier one. */
-    public void keep(String key, Known known) {
+    public void keep(Key key, Known known) {
         long bytes = known.response().body().bytes().length;
         if (bytes > BYTES_MAX) {
             return;

@@ -139,6 +139,16 @@ final class RouteInputsTest {
         assertEquals(Set.of(), misleading);
     }
 
+    @Test
+    void declaresARuleForEveryRouteThatItServes() {
+        assertEquals(
+                List.of(),
+                table.routes().stream()
+                        .filter(route -> route.rule() == null && !(route.endpoint() instanceof Route.Unserved))
+                        .map(route -> route.method() + " " + route.path())
+                        .toList());
+    }
+
     /** A declaration alone would let an input pass the check, and drop it all the same. */
     @Test
     void readsEveryInputThatARouteDeclares() throws IOException {

@@ -46,7 +46,10 @@ final class BlockingQueriesTest {
         };
         Found.Interest interest = new Found.OfJob(job);
         Runnable giveUp = held.hold(
-                new BlockingQuery(job.id(), read, after, interest, null, () -> woken.add(name)), WAIT_MS, () -> at(3));
+                new BlockingQuery(
+                        new ResponseCache.Key(job.id(), ""), read, after, interest, null, () -> woken.add(name)),
+                WAIT_MS,
+                () -> at(3));
         settle();
         return giveUp;
     }

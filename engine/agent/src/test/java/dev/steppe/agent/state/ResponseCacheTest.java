@@ -28,36 +28,41 @@ final class ResponseCacheTest {
         return new RegionState(null, new Changes(jobs, 1, 1, 1, nodes, 1, 1));
     }
 
+    private static ResponseCache.Key key(String request) {
+        return new ResponseCache.Key(request, "management");
+    }
+
     @Test
     void holdsUntilWhatItDependsOnChanges() {
         Known known = known(1);
-        cache.keep("/v1/nodes?", known);
-        assertSame(known, cache.find("/v1/nodes?", state(3, 3), true));
-        assertSame(known, cache.find("/v1/nodes?", state(9, 3), true), "a job has changed, but no node");
-        assertNull(cache.find("/v1/nodes?", state(9, 4), true));
-        assertNull(cache.find("/v1/nodes?", state(3, 3), false), "its headers name a leader");
-        assertNull(cache.find("/v1/nodes?os=true", state(3, 3), true));
+        cache.keep(key("/v1/nodes?"), known);
+        assertSame(known, cache.find(key("/v1/nodes?"), state(3, 3), true));
+        assertSame(known, cache.find(key("/v1/nodes?"), state(9, 3), true), "a job has changed, but no node");
+        assertNull(cache.find(key("/v1/nodes?"), state(9, 4), true));
+        assertNull(cache.find(key("/v1/nodes?"), state(3, 3), false), "its headers name a leader");
+        assertNull(cache.find(new ResponseCache.Key("/v1/nodes?", "others"), state(3, 3), true), "other rights");
+        assertNull(cache.find(key("/v1/nodes?os=true"), state(3, 3), true));
     }
 
     @Test
     void neverLagsWithoutARecentBacklog() {
-        cache.keep("/v1/nodes?", known(1));
-        assertNull(cache.findRecent("/v1/nodes?", state(3, 6), true, 5, READ_NS + 1));
+        cache.keep(key("/v1/nodes?"), known(1));
+        assertNull(cache.findRecent(key("/v1/nodes?"), state(3, 6), true, 5, READ_NS + 1));
         cache.onBacklog(READ_NS - 1_000_000_000);
-        assertNull(cache.findRecent("/v1/nodes?", state(3, 6), true, 5, READ_NS + 1));
+        assertNull(cache.findRecent(key("/v1/nodes?"), state(3, 6), true, 5, READ_NS + 1));
     }
 
     @Test
     void mayLagForAMomentInABacklogButNotBehindAWrite() {
         cache.onBacklog(READ_NS);
         Known known = known(1);
-        cache.keep("/v1/nodes?", known);
+        cache.keep(key("/v1/nodes?"), known);
         RegionState newer = state(3, 6);
         long momentLaterNs = READ_NS + 19_000_000;
-        assertSame(known, cache.findRecent("/v1/nodes?", newer, true, 5, momentLaterNs));
-        assertNull(cache.findRecent("/v1/nodes?", newer, true, 6, momentLaterNs), "whoever wrote 6 must see it");
-        assertNull(cache.findRecent("/v1/nodes?", newer, true, 5, READ_NS + 20_000_000));
-        assertSame(known, cache.findRecent("/v1/nodes?", state(3, 3), true, 6, READ_NS + 20_000_000));
+        assertSame(known, cache.findRecent(key("/v1/nodes?"), newer, true, 5, momentLaterNs));
+        assertNull(cache.findRecent(key("/v1/nodes?"), newer, true, 6, momentLaterNs), "whoever wrote 6 must see it");
+        assertNull(cache.findRecent(key("/v1/nodes?"), newer, true, 5, READ_NS + 20_000_000));
+        assertSame(known, cache.findRecent(key("/v1/nodes?"), state(3, 3), true, 6, READ_NS + 20_000_000));
     }
 
     @Test
@@ -72,12 +77,12 @@ final class ResponseCacheTest {
 
     @Test
     void staysSmall() {
-        cache.keep("huge", known(33 << 20));
-        assertNull(cache.find("huge", state(3, 3), true));
+        cache.keep(key("huge"), known(33 << 20));
+        assertNull(cache.find(key("huge"), state(3, 3), true));
         for (int i = 0; i < 5; i++) {
-            cache.keep("large " + i, known(10 << 20));
+            cache.keep(key("large " + i), known(10 << 20));
         }
-        assertNull(cache.find("large 0", state(3, 3), true));
-        assertNotNull(cache.find("large 4", state(3, 3), true));
+        assertNull(cache.find(key("large 0"), state(3, 3), true));
+        assertNotNull(cache.find(key("large 4"), state(3, 3), true));
     }
 }

@@ -1,0 +1,85 @@
+package dev.steppe.agent.routing;
+
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.state.StateView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which rights a request needs to reach its {@link Route}. A rule is not evaluated for a management token, or while
+ * ACLs are off. It is evaluated again when a blocking query responds, and for as long as a stream is open.
+ *
+ * <p>The result may depend on the request, on the state and on what the rights grant, but not on which token has them:
+ * tokens with equal grants share responses. Any thread.
+ */
+@FunctionalInterface
+public interface Rule {
+    /** Admits every request, even one with an unknown or expired token. */
+    Rule ANYONE = (call, view) -> true;
+
+    /** Admits every valid token, and requests without one. The route shows only what their rights allow. */
+    Rule FILTERED = (call, view) ->
+            call.rights().status() == Rights.Status.VALID || call.rights().status() == Rights.Status.ANONYMOUS;
+
+    /** Admits management tokens only. */
+    Rule MANAGEMENT = (call, view) -> call.rights().isManagement();
+
+    /** Whether the rights of {@code call} suffice in {@code view}. May refuse a malformed request by throwing. */
+    boolean allows(Call call, StateView view);
+
+    /** Finds the object that a request names by its id. */
+    @FunctionalInterface
+    interface Lookup {
+        /**
+         * The namespace of the object. If the object is missing, the lookup of a {@link Route.Read} returns null, as a
+         * read is checked against the very state that it reads. Any other lookup throws, as the object might appear
+         * before the route runs.
+         */
+        @Nullable
+        String namespace(Call call, StateView view);
+    }
+
+    /** Needs the capability: for the namespace of the query or the node pool of the path, if it is granted by name. */
+    static Rule of(Capability capability) {
+        return switch (capability.scope()) {
+            case NAMESPACE ->
+                (call, view) -> call.rights().allows(capability, call.query().namespace());
+            case NODE_POOL -> (call, view) -> call.rights().allows(capability, call.path("pool"));
+            default -> (call, view) -> call.rights().allows(capability);
+        };
+    }
+
+    /** Needs the capability in the namespace of the object, whichever namespace the query names. */
+    static Rule of(Capability capability, Lookup object) {
+        return anywhere(capability).and((call, view) -> {
+            String namespace = object.namespace(call, view);
+            return namespace == null || call.rights().allows(capability, namespace);
+        });
+    }
+
+    /** Needs the capability for at least one name. */
+    static Rule anywhere(Capability capability) {
+        return (call, view) -> call.rights().allowsAnywhere(capability);
+    }
+
+    /**
+     * Needs the capability in the namespace of the query, or for {@code *} in any. The route selects its rows with
+     * {@link Call#namespaces}.
+     */
+    static Rule listing(Capability capability) {
+        Rule named = of(capability);
+        return (call, view) -> call.query().namespace().equals("*")
+                ? call.rights().allowsAnywhere(capability)
+                : named.allows(call, view);
+    }
+
+    /** Needs both rules. */
+    default Rule and(Rule other) {
+        return (call, view) -> allows(call, view) && other.allows(call, view);
+    }
+
+    /** Needs either rule. */
+    default Rule or(Rule other) {
+        return (call, view) -> allows(call, view) || other.allows(call, view);
+    }
+}
