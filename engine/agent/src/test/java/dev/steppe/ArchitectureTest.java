@@ -25,8 +25,9 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.filter   | IO | agent.http agent.object
             agent.state    | IO | agent.api agent.http agent.object agent.variable
             agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state
-            agent.routes   | IO | agent.api agent.config agent.filter agent.http agent.log agent.object agent.routing agent.snapshot agent.state agent.tls agent.variable
-            agent.process  | IO | agent.config agent.log agent.routes agent.state agent.tls agent.variable
+            agent.audit    | IO | agent.config agent.http agent.log agent.routing agent.state
+            agent.routes   | IO | agent.api agent.audit agent.config agent.filter agent.http agent.log agent.object agent.routing agent.snapshot agent.state agent.tls agent.variable
+            agent.process  | IO | agent.audit agent.config agent.log agent.routes agent.state agent.tls agent.variable
             """);
     }
 }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param server null if this is no server
  * @param client null if this is no client
  * @param tls null for plaintext, which is for loopback addresses only
+ * @param audit null if there is no audit log
  * @param logLevel the least severe lines that the log shows
  */
 public record AgentConfig(
@@ -40,6 +41,7 @@ public record AgentConfig(
         Limits limits,
         AclConfig acl,
         ClientCertificates clientCertificates,
+        @Nullable AuditConfig audit,
         System.Logger.Level logLevel) {
 
     /** The same with another log level. */
@@ -57,6 +59,7 @@ public record AgentConfig(
                 limits,
                 acl,
                 clientCertificates,
+                audit,
                 newLevel);
     }
 

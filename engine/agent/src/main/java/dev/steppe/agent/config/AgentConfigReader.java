@@ -148,6 +148,7 @@ public final class AgentConfigReader {
         Limits limits = limits(root.section("limits"));
         AclConfig acl = AclConfig.read(root.section("acl"), Path.of(directory));
         ClientCertificates clientCertificates = clientCertificates(root.section("tls"), acl);
+        AuditConfig audit = AuditConfig.read(root.section("audit"), Path.of(directory));
         System.Logger.Level logLevel = logLevel();
         for (String service : List.of("rpc", "serf")) {
             root.section("advertise")
@@ -169,6 +170,7 @@ public final class AgentConfigReader {
                         limits,
                         acl,
                         clientCertificates,
+                        audit,
                         logLevel)
                 : null;
     }

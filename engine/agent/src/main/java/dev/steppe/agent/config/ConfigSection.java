@@ -105,17 +105,6 @@ final class ConfigSection {
         return isPresent && !sources.isRead(pathOf(name));
     }
 
-    /** As {@link #isUnread}, for a flag that is set. */
-    boolean isUnreadAndTrue(String name) {
-        boolean isTrue = false;
-        if (isUnread(name)) {
-            for (HclSection layer : layers) {
-                isTrue = layer.flag(name, isTrue);
-            }
-        }
-        return isTrue;
-    }
-
     /** Warns of the setting {@code name} if it {@link #isUnread}, and returns whether it did. */
     boolean ignore(String name, String reason) {
         boolean isIgnored = isUnread(name);

@@ -22,12 +22,6 @@ final class NomadSettings {
     /** A block that is ignored as a whole, with the names that it may contain. */
     private record IgnoredBlock(String path, String names, String reason) {}
 
-    /** A setting that is refused if it is true; otherwise its block is judged as any other. */
-    private record Protection(String path, String advice) {}
-
-    private static final List<Protection> PROTECTIONS =
-            List.of(new Protection("audit.enabled", "Steppe writes no audit log. Remove the audit block"));
-
     private static final List<Ignored> IGNORED = List.of(
             new Ignored("", "disable_update_check disable_anonymous_signature", "Steppe never looks for updates"),
             new Ignored(
@@ -81,7 +75,6 @@ final class NomadSettings {
                     FIXED));
 
     private static final List<IgnoredBlock> IGNORED_BLOCKS = List.of(
-            new IgnoredBlock("audit", "enabled sink filter", "Steppe writes no audit log"),
             new IgnoredBlock(
                     "autopilot",
                     "cleanup_dead_servers last_contact_threshold max_trailing_logs min_quorum"
@@ -149,12 +142,6 @@ final class NomadSettings {
 
     /** Judges what the files have of these settings; after the agent has read its own. */
     static void judge(ConfigSection root) {
-        for (Protection protection : PROTECTIONS) {
-            ConfigSection section = root.parentOf(protection.path());
-            if (section.isUnreadAndTrue(lastName(protection.path()))) {
-                section.problem(lastName(protection.path()), "is true, but " + protection.advice());
-            }
-        }
         root.labelled("keyring").forEach((provider, keyring) -> {
             keyring.skipContent();
             if (provider.equals("aead")) {
@@ -173,10 +160,6 @@ final class NomadSettings {
                 words(block.names()).forEach(root.section(block.path())::isUnread);
             }
         }
-    }
-
-    private static String lastName(String path) {
-        return path.substring(path.lastIndexOf('.') + 1);
     }
 
     /** Whether {@code label} names a plugin that is made for Nomad. */

@@ -88,6 +88,11 @@ public interface HttpServer extends AutoCloseable {
             return "";
         }
 
+        /** The subject of the sender's certificate; empty if it has shown none. */
+        default String certificateSubject() {
+            return "";
+        }
+
         /** Whether the client requested a WebSocket. */
         boolean isUpgrade();
 

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -212,6 +213,15 @@ final class VertxExchange implements Exchange, Stream {
 
     boolean lacksCertificate() {
         return lacksCertificate;
+    }
+
+    @Override
+    public String certificateSubject() {
+        try {
+            return request.isSSL() ? request.sslSession().getPeerPrincipal().getName() : "";
+        } catch (SSLPeerUnverifiedException none) {
+            return "";
+        }
     }
 
     @Override

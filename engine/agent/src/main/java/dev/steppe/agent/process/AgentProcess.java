@@ -1,5 +1,6 @@
 package dev.steppe.agent.process;
 
+import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.routes.ApiOptions;
 import dev.steppe.agent.routes.ApiServer;
@@ -22,6 +23,7 @@ public final class AgentProcess implements AutoCloseable {
     private @Nullable ServerRole server;
     private @Nullable ClientRole client;
     private @Nullable ApiServer api;
+    private @Nullable AuditLog audit;
     private final List<TlsCredentials> credentials = new ArrayList<>();
     private @Nullable AgentConfig config;
     private String address = "";
@@ -43,6 +45,7 @@ public final class AgentProcess implements AutoCloseable {
     private void open(AgentConfig started, ServerWorld world) throws OperatingFault {
         config = started;
         AgentDirectory.prepare(started.directory(), started.directory().resolve("server"));
+        audit = started.audit() == null ? null : AuditLog.open(started.audit(), world.wallClock()::time);
         TlsCredentials shared = credentials(started.tls(), world);
         ServerRole ownServer =
                 started.server() == null ? null : ServerRole.open(started, started.server(), shared, world);
@@ -63,7 +66,8 @@ public final class AgentProcess implements AutoCloseable {
                 started.limits().httpMax(),
                 started.limits().httpPerAddressMax(),
                 started.acl(),
-                started.clientCertificates());
+                started.clientCertificates(),
+                audit);
         ApiServer opened = new ApiServer(List.of(access), world.wallClock()::time, options);
         api = opened;
         machines.forEach(
@@ -129,6 +133,9 @@ public final class AgentProcess implements AutoCloseable {
     public void close() {
         if (api != null) {
             api.close();
+        }
+        if (audit != null) {
+            audit.close();
         }
         if (client != null) {
             client.close();

@@ -1,5 +1,6 @@
 package dev.steppe.agent.routes;
 
+import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.agent.tls.ClientCertificates;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificates all certificates of the agent, whose ends the API tells
  * @param connectionsMax connections at a time; more are refused
  * @param connectionsPerAddressMax the same from one address
+ * @param audit null if there is no audit log; its owner closes it after the API
  */
 public record ApiOptions(
         TlsConfig.@Nullable Pem tls,
@@ -20,8 +22,9 @@ public record ApiOptions(
         int connectionsMax,
         int connectionsPerAddressMax,
         AclConfig acl,
-        ClientCertificates clientCertificates) {
+        ClientCertificates clientCertificates,
+        @Nullable AuditLog audit) {
     /** Plaintext, with 20,000 connections, half of them from one address. */
     public static final ApiOptions DEFAULT = new ApiOptions(
-            null, CertificateWatch.NONE, 20_000, 10_000, AclConfig.DEFAULT, ClientCertificates.OF_OPERATORS);
+            null, CertificateWatch.NONE, 20_000, 10_000, AclConfig.DEFAULT, ClientCertificates.OF_OPERATORS, null);
 }

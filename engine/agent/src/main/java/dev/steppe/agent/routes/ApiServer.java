@@ -6,6 +6,7 @@ import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
+import dev.steppe.agent.audit.AuditTrail;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.HttpForwarder;
 import dev.steppe.agent.http.HttpServer;
@@ -95,6 +96,7 @@ public final class ApiServer implements AutoCloseable {
     private final OpenConnections connections;
     private final CertificateWatch certificates;
     private final TokenCheck tokens;
+    private final @Nullable AuditTrail audit;
     private final ClientCertificateCheck certificateCheck;
     private final Map<String, VertxHttpServer> servers = new TreeMap<>();
 
@@ -128,6 +130,7 @@ public final class ApiServer implements AutoCloseable {
             }
         }
         routes = ApiRoutes.table(regions, EventStreams.startAll(regions, feeds), feeds, files, wallClock, options);
+        audit = options.audit() == null ? null : new AuditTrail(options.audit(), routes, tokens::rights);
         repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
     }
 
@@ -185,7 +188,7 @@ public final class ApiServer implements AutoCloseable {
                         if (workers.getQueue().size() > WORKERS) {
                             own.responseCache().onBacklog(System.nanoTime());
                         }
-                        compute(executorFor(request), List.of(exchange), () -> handle(own, request, exchange));
+                        compute(executorFor(request), List.of(exchange), () -> auditAndHandle(own, request, exchange));
                     } else {
                         exchange.respond(known);
                     }
@@ -236,6 +239,14 @@ public final class ApiServer implements AutoCloseable {
                     tls == null
                             ? "only programs on this machine may use this address"
                             : "web pages may not use this address");
+        }
+    }
+
+    private void auditAndHandle(Region own, Request request, Exchange exchange) {
+        if (audit == null) {
+            handle(own, request, exchange);
+        } else {
+            audit.admit(own, request, exchange, executorFor(request), audited -> handle(own, request, audited));
         }
     }
 

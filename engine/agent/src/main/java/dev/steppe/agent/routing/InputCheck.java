@@ -30,7 +30,7 @@ import java.util.Set;
 public final class InputCheck {
     private static final int QUOTED_MAX_CHARS = 64;
     /** As lenient as the reader of jobs, so that no body passes unchecked. */
-    static final JsonFactory JSON = JsonFactory.builder()
+    public static final JsonFactory JSON = JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_YAML_COMMENTS)
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();

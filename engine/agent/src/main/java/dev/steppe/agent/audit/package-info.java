@@ -1,0 +1,10 @@
+/**
+ * Who has changed what, and who was refused? See {@code engine/docs/operate/audit.md}.
+ *
+ * <p>{@link dev.steppe.agent.audit.AuditTrail} selects and describes requests on the threads of the API. The thread of
+ * {@link dev.steppe.agent.audit.AuditLog} owns the file. Not here: whether a request is allowed ({@code agent.routes}).
+ */
+@NullMarked
+package dev.steppe.agent.audit;
+
+import org.jspecify.annotations.NullMarked;
