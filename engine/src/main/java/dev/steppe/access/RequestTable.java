@@ -59,6 +59,7 @@ final class RequestTable {
                     .grantedBy((steer, rights, view) -> rights.allows(
                             steer.verb() == RolloutVerb.FAIL ? Capability.FAIL_DEPLOYMENT : Capability.SUBMIT_JOB,
                             steer.job().namespace())),
+            row(GatewayMessage.Relayed.class, Role.OPERATOR),
             row(GatewayMessage.Read.class, Role.OPERATOR),
             row(GatewayMessage.Collect.class, Role.OPERATOR),
             row(GatewayMessage.DeleteEvaluations.class, Role.OPERATOR),

@@ -16,14 +16,20 @@ import org.jspecify.annotations.Nullable;
  *     the log, and the next one for requests. After a change of members the ones in the log count
  * @param credentials for all connections; null for plaintext, which is allowed only on loopback addresses
  * @param isJoining this engine is added to a cluster that exists, see {@link #joining()}
+ * @param isNonVoting see {@link #nonVoting()}; such an engine is always joining
  */
 public record Cluster(
-        int memberId, List<Member> members, @Nullable TlsCredentials credentials, boolean isJoining) {
+        int memberId,
+        List<Member> members,
+        @Nullable TlsCredentials credentials,
+        boolean isJoining,
+        boolean isNonVoting) {
     private static final int PORT_MAX = 65_534;
 
     /** Refuses an engine that is not among the members, and ports that leave no room for the next one. */
     public Cluster {
         members = Required.list("Cluster.members", members);
+        isJoining |= isNonVoting;
         if (members.stream().noneMatch(member -> member.id() == memberId)) {
             throw new IllegalArgumentException("member " + memberId + " is not in " + members + ": add it to the list");
         }
@@ -35,6 +41,11 @@ public record Cluster(
         }
     }
 
+    /** An engine that may vote. */
+    public Cluster(int memberId, List<Member> members, @Nullable TlsCredentials credentials, boolean isJoining) {
+        this(memberId, members, credentials, isJoining, false);
+    }
+
     /** One of the first servers of a cluster, without TLS. */
     public static Cluster member(int memberId, List<Member> members) {
         return new Cluster(memberId, members, null, false);
@@ -42,7 +53,7 @@ public record Cluster(
 
     /** A copy whose connections use TLS. */
     public Cluster tls(TlsCredentials newCredentials) {
-        return new Cluster(memberId, members, Required.value("credentials", newCredentials), isJoining);
+        return new Cluster(memberId, members, Required.value("credentials", newCredentials), isJoining, isNonVoting);
     }
 
     /**
@@ -50,6 +61,14 @@ public record Cluster(
      * one of them adds it ({@link Engine#addMember}).
      */
     public Cluster joining() {
-        return new Cluster(memberId, members, credentials, true);
+        return new Cluster(memberId, members, credentials, true, isNonVoting);
+    }
+
+    /**
+     * A copy for an engine that keeps a copy of the state but never votes, however far away it is. {@code members} are
+     * the voters and itself. It adds itself to the cluster, plans nothing, and is never promoted.
+     */
+    public Cluster nonVoting() {
+        return new Cluster(memberId, members, credentials, true, true);
     }
 }

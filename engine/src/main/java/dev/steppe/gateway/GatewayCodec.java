@@ -31,7 +31,6 @@ import dev.steppe.gateway.GatewayMessage.DeleteEvaluations;
 import dev.steppe.gateway.GatewayMessage.DescribeMembers;
 import dev.steppe.gateway.GatewayMessage.FindServers;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
-import dev.steppe.gateway.GatewayMessage.MemberState;
 import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.gateway.GatewayMessage.NotLeader;
 import dev.steppe.gateway.GatewayMessage.OfServer;
@@ -44,7 +43,6 @@ import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Renew;
 import dev.steppe.gateway.GatewayMessage.Renewed;
 import dev.steppe.gateway.GatewayMessage.Rollout;
-import dev.steppe.gateway.GatewayMessage.ServerPlace;
 import dev.steppe.gateway.GatewayMessage.Servers;
 import dev.steppe.gateway.GatewayMessage.Shutdown;
 import dev.steppe.gateway.GatewayMessage.Spec;
@@ -55,7 +53,6 @@ import dev.steppe.gateway.GatewayMessage.Sync;
 import dev.steppe.gateway.GatewayMessage.Unknown;
 import dev.steppe.gateway.GatewayMessage.Variables;
 import dev.steppe.gateway.GatewayMessage.Watch;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -128,12 +125,15 @@ public final class GatewayCodec {
     static final int READ_DISKS = 61;
     static final int READ_VARIABLES_WITH_PATHS = 70;
     static final int WATCH_VARIABLES_WITH_PATHS = 71;
+    private static final int RELAYED = 199;
+
+    /** Responses that found no number below {@link #READ}, from here on. */
+    private static final int RELAYED_RESPONSE = 200;
+
+    private static final int PROXY = 201;
+
     /** Six longs, a short, four empty strings, and an empty set of held resources. */
     private static final int ASSIGNMENT_MIN_BYTES = 57;
-    /** Two longs, an int, an empty string and two flags. */
-    private static final int MEMBER_MIN_BYTES = 23;
-    /** An int and an empty list. */
-    private static final int PLACE_MIN_BYTES = 5;
 
     private static final ValueCodec<List<AllocationId>> STOPPED_IDS = BasicCodecs.ALLOCATION_ID.rows();
     private static final ValueCodec<List<AllocationState>> STATES = ValueCodec.<AllocationState>of(
@@ -156,6 +156,8 @@ public final class GatewayCodec {
     private final JobCodec jobs = new JobCodec();
     private final WireWriter writer = new WireWriter(new ExpandableArrayBuffer(8));
     private final WireReader reader = new WireReader(new ExpandableArrayBuffer(8));
+    /** Whether the message being decoded is relayed. Nesting without a limit would overflow the stack. */
+    private boolean isRelayed;
 
     /**
      * Writes {@code message} at {@code offset}; returns the number of bytes. {@code buffer} must be large enough or
@@ -171,17 +173,9 @@ public final class GatewayCodec {
         return writer.offset() - offset;
     }
 
-    /**
-     * The same for a peer that has announced {@code peerLevel}. An older build would not know the code of a refusal,
-     * and gets its message.
-     */
+    /** The same in a form that a peer can read which has announced {@code peerLevel}. */
     public int encode(Answer response, int peerLevel, MutableDirectBuffer buffer, int offset) {
-        return encode(
-                peerLevel < ApplyRule.NEWEST_LEVEL && response instanceof Refused refused
-                        ? new Refused(refused.requestId(), refused.sentence())
-                        : response,
-                buffer,
-                offset);
+        return encode(OlderPeers.readable(response, peerLevel), buffer, offset);
     }
 
     private void encodeRefusal(long requestId, Refusal refusal) {
@@ -245,6 +239,9 @@ public final class GatewayCodec {
             writer.u8(READ_ALLOCATION_STATES).i64(read.requestId()).text(read.nodeId());
         } else if (request instanceof FindServers find) {
             writer.u8(FIND_SERVERS).i64(find.requestId());
+        } else if (request instanceof GatewayMessage.Relayed relayed) {
+            writer.u8(RELAYED).i64(relayed.requestId()).i64(relayed.clientId()).flag(relayed.ownsJobs());
+            encodeRequest(relayed.request(), buffer);
         } else if (request instanceof OfServer ofServer) {
             encodeRequestOfServer(ofServer);
         } else if (!DiskCodecs.put(request, writer) && !VariableCodecs.put(request, writer)) {
@@ -308,28 +305,22 @@ public final class GatewayCodec {
             STOPPED_IDS.put(states.stoppedIds(), writer);
             writer.flag(states.isRegionNew());
         } else if (response instanceof Members members) {
-            writer.u8(MEMBERS).i64(members.requestId());
-            writer.var(members.members().size());
-            members.members().forEach(this::member);
+            ServerCodecs.putMembers(members.members(), writer.u8(MEMBERS).i64(members.requestId()));
         } else if (response instanceof Rollout rollout) {
             writer.u8(ROLLOUT).i64(rollout.requestId()).text(rollout.problem());
             RolloutCodecs.REPORT.put(rollout.report(), writer);
         } else if (response instanceof Servers servers) {
             writer.u8(SERVERS).i64(servers.requestId()).i32(servers.leaderId());
-            writer.var(servers.servers().size());
-            servers.servers().forEach(server -> writer.i32(server.memberId()).texts(server.addresses()));
+            ServerCodecs.putPlaces(servers.servers(), writer);
+        } else if (response instanceof GatewayMessage.Proxy proxy) {
+            ServerCodecs.putPlace(proxy.proxy(), writer.u8(PROXY).i64(proxy.requestId()));
+            ServerCodecs.putPlaces(proxy.voters(), writer);
+        } else if (response instanceof GatewayMessage.RelayedResponse relayed) {
+            writer.u8(RELAYED_RESPONSE).i64(relayed.requestId());
+            encodeResponse(relayed.response(), buffer);
         } else if (!DiskCodecs.put(response, writer) && !VariableCodecs.put(response, writer)) {
             throw Invariant.broken("an answer that has no codec", response.toString());
         }
-    }
-
-    private void member(MemberState member) {
-        writer.i32(member.memberId())
-                .text(member.address())
-                .flag(member.isVoter())
-                .flag(member.isLeader())
-                .i64(member.missingCount())
-                .i64(member.silentMs());
     }
 
     private void assignment(Assignment assignment) {
@@ -367,9 +358,10 @@ public final class GatewayCodec {
         }
         int kind = reader.u8();
         long requestId = reader.i64();
+        isRelayed = false;
         GatewayMessage message;
         try {
-            message = kind < ACCEPTED || kind >= READ
+            message = kind < ACCEPTED || (kind >= READ && kind < RELAYED_RESPONSE)
                     ? decodeRequest(kind, requestId, buffer)
                     : decodeResponse(kind, requestId, buffer);
         } catch (IllegalArgumentException refusal) {
@@ -407,6 +399,9 @@ public final class GatewayCodec {
             case READ_PREDECESSORS ->
                 new GatewayMessage.ReadPredecessors(requestId, BasicCodecs.ALLOCATION_ID.take(reader));
             case READ_DISKS -> DiskCodecs.request(requestId, reader);
+            case RELAYED ->
+                new GatewayMessage.Relayed(
+                        requestId, reader.i64(), reader.flag(), decodeRequest(relayedKind(), reader.i64(), buffer));
             case FIND_SERVERS -> new FindServers(requestId);
             case READ -> new Read(requestId);
             case COLLECT -> new Collect(requestId);
@@ -417,6 +412,14 @@ public final class GatewayCodec {
                         requestId, reader.word(MemberChange.class), reader.i32(), reader.text(), reader.i32());
             default -> throw MalformedBytes.unsupported("no request is of kind " + kind);
         };
+    }
+
+    private int relayedKind() throws MalformedBytes {
+        if (isRelayed) {
+            throw new MalformedBytes("a message is relayed only once");
+        }
+        isRelayed = true;
+        return reader.u8();
     }
 
     private Command command(DirectBuffer buffer) throws MalformedBytes {
@@ -468,7 +471,7 @@ public final class GatewayCodec {
             case ASSIGNMENT_CHANGES ->
                 new AssignmentChanges(requestId, reader.i64(), reader.i64(), assignments(), allocationIds());
             case RENEWED -> new Renewed(requestId, reader.i64(), reader.texts());
-            case MEMBERS -> new Members(requestId, members());
+            case MEMBERS -> new Members(requestId, ServerCodecs.takeMembers(reader));
             case VARIABLES -> new Variables(requestId, VariableCodecs.VARIABLES.take(reader));
             case SHUTDOWN -> new Shutdown(requestId, reader.flag());
             case CHANGED_VARIABLES -> new ChangedVariables(requestId, VariableCodecs.MARKS.take(reader));
@@ -479,19 +482,13 @@ public final class GatewayCodec {
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());
             case SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer));
             case ROLLOUT -> new Rollout(requestId, reader.text(), RolloutCodecs.REPORT.take(reader));
-            case SERVERS -> new Servers(requestId, reader.i32(), places());
+            case SERVERS -> new Servers(requestId, reader.i32(), ServerCodecs.takePlaces(reader));
+            case PROXY ->
+                new GatewayMessage.Proxy(requestId, ServerCodecs.takePlace(reader), ServerCodecs.takePlaces(reader));
+            case RELAYED_RESPONSE ->
+                new GatewayMessage.RelayedResponse(requestId, decodeResponse(relayedKind(), reader.i64(), buffer));
             default -> throw MalformedBytes.unsupported("no answer is of kind " + kind);
         };
-    }
-
-    private List<MemberState> members() throws MalformedBytes {
-        int count = reader.count(MEMBER_MIN_BYTES);
-        List<MemberState> members = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            members.add(new MemberState(
-                    reader.i32(), reader.text(), reader.flag(), reader.flag(), reader.i64(), reader.i64()));
-        }
-        return members;
     }
 
     private List<Long> evaluations() throws MalformedBytes {
@@ -510,15 +507,6 @@ public final class GatewayCodec {
             ids.add(new AllocationId(reader.i64(), reader.i64()));
         }
         return ids;
-    }
-
-    private List<ServerPlace> places() throws MalformedBytes {
-        int count = reader.count(PLACE_MIN_BYTES);
-        List<ServerPlace> places = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            places.add(new ServerPlace(reader.i32(), reader.texts()));
-        }
-        return places;
     }
 
     private List<Assignment> assignments() throws MalformedBytes {

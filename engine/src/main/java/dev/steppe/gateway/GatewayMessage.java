@@ -283,9 +283,50 @@ public sealed interface GatewayMessage {
             Required.value("ChangeMembers.host", host);
         }
 
-        /** A change that needs no address: any but {@link MemberChange#ADD}. */
+        /** A change that needs no address: any that adds no server. */
         public ChangeMembers(long requestId, MemberChange change, int memberId) {
             this(requestId, change, memberId, "", 0);
+        }
+    }
+
+    /**
+     * The request of a client, which a non-voting server passes on. The leader authorizes it as if the client had sent
+     * it. Answered {@link RelayedResponse}, or directly if the leader has not taken it.
+     *
+     * @param clientId the number in the certificate of the client; 0 where there are no certificates
+     * @param ownsJobs whether the client may also submit, change and stop jobs
+     */
+    @Internal
+    record Relayed(long requestId, long clientId, boolean ownsJobs, Ask request) implements OfServer {
+        /** Refuses null, and a request that was relayed before. */
+        public Relayed {
+            if (Required.value("Relayed.request", request) instanceof Relayed) {
+                throw new IllegalArgumentException("a request is relayed only once");
+            }
+        }
+    }
+
+    /** The response for the client whose request was {@link Relayed}. */
+    @Internal
+    record RelayedResponse(long requestId, Answer response) implements Answer {
+        /** Refuses null, and a response that was relayed before. */
+        public RelayedResponse {
+            if (Required.value("RelayedResponse.response", response) instanceof RelayedResponse) {
+                throw new IllegalArgumentException("a response is relayed only once");
+            }
+        }
+    }
+
+    /**
+     * The response of a non-voting server to {@link FindServers}. Its client sends all requests there, and dials the
+     * {@code voters} only while it cannot.
+     */
+    @Internal
+    record Proxy(long requestId, ServerPlace proxy, List<ServerPlace> voters) implements Answer {
+        /** Takes an ordered copy. */
+        public Proxy {
+            Required.value("Proxy.proxy", proxy);
+            voters = List.copyOf(voters);
         }
     }
 
@@ -300,7 +341,9 @@ public sealed interface GatewayMessage {
         /** Removes a server. */
         REMOVE,
         /** Transfers the leadership to a voter; member 0 = the one with the most complete log. */
-        LEAD
+        LEAD,
+        /** Adds a learner that is never promoted, nor removed for its silence; a voter with that id is demoted. */
+        ADD_NON_VOTING
     }
 
     /**

@@ -90,6 +90,9 @@ public final class LeaderRequests {
         private final Ask request;
         private final Consumer<Answer> onResponse;
         private final long startMs;
+        /** The only server that may receive it; -1 = the leader. */
+        private int targetId = -1;
+
         private long notBeforeMs;
         private @Nullable Link link;
 
@@ -110,6 +113,12 @@ public final class LeaderRequests {
     /** Sends the request in the next {@link #doWork}. Its id must be unique among those in progress. */
     public void ask(Ask request, Consumer<Answer> onResponse) {
         fresh.addLast(new Pending(request, onResponse, clockMs.getAsLong()));
+    }
+
+    /** The same for a request that every server answers, which goes to {@code memberId} instead of the leader. */
+    public void askMember(int memberId, Ask request, Consumer<Answer> onResponse) {
+        ask(request, onResponse);
+        fresh.getLast().targetId = memberId;
     }
 
     /** The number of requests without a response. */
@@ -180,7 +189,7 @@ public final class LeaderRequests {
         if (route.handle(request.request, response -> accept(request, response))) {
             return true;
         }
-        Link link = leader();
+        Link link = request.targetId < 0 ? leader() : linkTo(request.targetId);
         if (link == null) {
             return false;
         }
@@ -205,6 +214,9 @@ public final class LeaderRequests {
         if (request instanceof GatewayMessage.FindServers && link.peerVersion() == 0) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "does not name the others");
         }
+        if (OlderPeers.lacksNonVoters(request, link.peerLevel())) {
+            return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "knows no non-voting servers");
+        }
         return lengthBytes <= link.frameMaxBytes()
                 ? null
                 : Refusal.of(RefusalCode.REQUEST_TOO_LARGE, lengthBytes, link.frameMaxBytes());
@@ -213,12 +225,17 @@ public final class LeaderRequests {
     /** A link to the leader, or to a server that may know it; null if there is none now. */
     private @Nullable Link leader() {
         int leaderId = route.leaderId(learnedLeaderId);
-        Link known = links.containsKey(leaderId) ? newest(links.get(leaderId)) : null;
+        Link known = linkTo(leaderId);
         if (known != null || route.connect(leaderId) || links.isEmpty()) {
             return known;
         }
         nextServer = (nextServer + 1) % links.size();
         return newest(new ArrayList<>(links.values()).get(nextServer));
+    }
+
+    private @Nullable Link linkTo(int memberId) {
+        List<Link> ofServer = links.get(memberId);
+        return ofServer == null ? null : newest(ofServer);
     }
 
     private static Link newest(List<Link> ofServer) {

@@ -23,6 +23,13 @@ public final class Tables {
             RowCodec.TEXT,
             KeyValueTable.Owner.none());
 
+    /**
+     * The non-voting servers by member id, each a row without a value. The leader's autopilot removes the row of a
+     * former member.
+     */
+    public static final KeyValueTable<Integer, Opaque> NON_VOTERS = new KeyValueTable<>(
+            "operator/non-voting/", SERVER_ADDRESSES.keys(), RowCodec.BYTES, KeyValueTable.Owner.none());
+
     /** The states of an allocation's tasks, in the JSON of the HTTP API. The allocation owns the row. */
     public static final KeyValueTable<AllocationId, String> TASK_STATES = new KeyValueTable<>(
             TaskStateKeys.PREFIX,
@@ -57,6 +64,7 @@ public final class Tables {
             Quota.TABLE,
             Quota.ASSIGNMENTS,
             SERVER_ADDRESSES,
+            NON_VOTERS,
             TASK_STATES,
             AclTables.POLICIES,
             AclTables.ROLES,

@@ -12,6 +12,7 @@ import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.gateway.GatewayMessage.NotLeader;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Unknown;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.raft.api.ChangeListener;
@@ -23,6 +24,8 @@ import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.api.ReadListener;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.runtime.Mailbox;
+import dev.steppe.runtime.Published;
+import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,11 +46,16 @@ final class GroupRequests {
 
     private final RaftServer<CommandOutcome> raft;
     private final Mailbox<? super LeaderMessage.GroupResponse> inbox;
+    private final Published<StateView> published;
     private final ArrayDeque<Change> delayed = new ArrayDeque<>();
     private int openCount;
 
     /** {@code inbox} of the owner needs capacity for 4,096 responses besides all others. */
-    GroupRequests(RaftServer<CommandOutcome> raft, Mailbox<? super LeaderMessage.GroupResponse> inbox) {
+    GroupRequests(
+            RaftServer<CommandOutcome> raft,
+            Mailbox<? super LeaderMessage.GroupResponse> inbox,
+            Published<StateView> published) {
+        this.published = published;
         this.raft = raft;
         this.inbox = inbox;
     }
@@ -134,10 +142,16 @@ final class GroupRequests {
         }
     }
 
+    /** Why the change is not possible now; null if it is. */
+    @Nullable
+    Refusal refusal(ChangeMembers request) {
+        return refusal(request, raft.status().group().membership());
+    }
+
     private static @Nullable Refusal refusal(ChangeMembers request, Membership membership) {
         int id = request.memberId();
         Membership.Server present = membership.find(id);
-        if (request.change() == MemberChange.ADD) {
+        if (request.change() == MemberChange.ADD || request.change() == MemberChange.ADD_NON_VOTING) {
             Refusal invalid = checkAddress(request);
             return present == null || invalid != null || isAt(request, present)
                     ? invalid
@@ -177,7 +191,7 @@ final class GroupRequests {
         Membership membership = status.group().membership();
         int id = request.memberId();
         return switch (request.change()) {
-            case ADD -> membership.find(id) != null;
+            case ADD, ADD_NON_VOTING -> membership.find(id) != null;
             case PROMOTE -> membership.isVoter(id);
             case DEMOTE -> !membership.isVoter(id);
             case REMOVE -> false;
@@ -218,8 +232,13 @@ final class GroupRequests {
 
         private void request() {
             int id = request.memberId();
+            // Checked with each attempt: the server may have declared itself while the promotion waited for it.
+            if (request.change() == MemberChange.PROMOTE && Tables.NON_VOTERS.stored(published.get(), id) != null) {
+                onResponse.accept(new Refused(request.requestId(), Refusal.of(RefusalCode.MEMBER_IS_NON_VOTING, id)));
+                return;
+            }
             ProposeVerdict verdict = switch (request.change()) {
-                case ADD ->
+                case ADD, ADD_NON_VOTING ->
                     raft.changeMembership(
                             new MembershipChange.AddLearner(
                                     new Membership.Server(id, 0, request.host(), request.port())),

@@ -10,16 +10,19 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.LeaderRequests;
 import dev.steppe.gateway.LinkEvent;
 import dev.steppe.gateway.VariableReader;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.queue.QueueView;
+import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeableAgent;
 import dev.steppe.runtime.WakeupSignal;
 import dev.steppe.state.StateView;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
@@ -27,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs all tasks of a leader except planning: leases evaluations, watches deployments and heartbeats, answers clients
- * and other regions. It reacts to views and messages and proposes commands. On a follower it only answers who leads.
+ * and other regions. It reacts to views and messages and proposes commands. A follower only answers who leads, and a
+ * non-voting server relays the requests of its clients.
  */
 public final class LeaderAgent implements WakeableAgent {
     private static final int DRAIN_MAX = 512;
@@ -59,6 +63,10 @@ public final class LeaderAgent implements WakeableAgent {
     private @Nullable NamespaceDeclaration namespaces;
     private MemberLinks members = MemberLinks.NONE;
     private LeaderRequests toLeader = toLeader();
+    /** Null unless this server is non-voting. */
+    private @Nullable ClientRelay relay;
+
+    private NonVoterRegistration registration;
     private boolean leading;
     private volatile boolean hasLed;
     private boolean ended;
@@ -98,7 +106,10 @@ public final class LeaderAgent implements WakeableAgent {
         newRegion = new NewRegionSettings(proposals);
         leaderTasks = parts.leaderTasks();
         handler = parts.handler();
-        group = new GroupRequests(raft, inbox);
+        group = new GroupRequests(raft, inbox, published);
+        // The other requests of this server have ids from 1.
+        registration = new NonVoterRegistration(
+                raft, null, (request, onResponse) -> toLeader.ask(request.apply(0), onResponse));
         autopilot = new Autopilot(group, proposals);
         variables = new VariableRequests(VariableReader.NONE, inbox);
         seen = published.get();
@@ -108,6 +119,12 @@ public final class LeaderAgent implements WakeableAgent {
     public void connect(MemberLinks links) {
         members = links;
         toLeader = toLeader();
+    }
+
+    /** Makes this server, {@code self}, a non-voting one. Call it once it has its links, before the agent runs. */
+    public void neverVote(Member self) {
+        relay = new ClientRelay(raft, members, new MemberRoute());
+        registration = new NonVoterRegistration(raft, self, relay::send);
     }
 
     /** Sets who reads variables for tasks. Call it before the agent runs. */
@@ -212,14 +229,17 @@ public final class LeaderAgent implements WakeableAgent {
         Consumer<Answer> onResponse = request.onResponse();
         long requestId = request.message().requestId();
         if (!leading && !(request.message() instanceof GatewayMessage.FindServers)) {
-            onResponse.accept(new GatewayMessage.NotLeader(requestId, leaderId));
+            ClientRelay active = activeRelay();
+            if (active == null || !active.relay(request)) {
+                onResponse.accept(new GatewayMessage.NotLeader(requestId, leaderId));
+            }
             return;
         }
         Refusal refusal = authorizer.authorize(request.principal(), request.message(), published.get());
         if (refusal != null) {
             onResponse.accept(new GatewayMessage.Refused(requestId, refusal));
         } else if (request.message() instanceof GatewayMessage.FindServers) {
-            onResponse.accept(new GatewayMessage.Servers(requestId, leaderId, members.places()));
+            onResponse.accept(servers(requestId));
         } else if (request.message() instanceof GatewayMessage.Watch watch) {
             nodeWatches.add(watch, onResponse, seen, raft.logTimeMs());
         } else if (request.message() instanceof GatewayMessage.WatchVariables watch) {
@@ -228,8 +248,14 @@ public final class LeaderAgent implements WakeableAgent {
             variables.handle(read, request, published.get());
         } else if (!(request.message() instanceof GatewayMessage.OfServer message)) {
             handler.handle(request, published.get(), levelUpgrade.level());
+        } else if (message instanceof GatewayMessage.Relayed relayed) {
+            onRequest(ClientRelay.unwrap(relayed, onResponse));
         } else if (message instanceof GatewayMessage.ChangeMembers change) {
-            group.change(change, onResponse);
+            if (change.change() == GatewayMessage.MemberChange.ADD_NON_VOTING) {
+                autopilot.addNonVoter(change, levelUpgrade.level(), onResponse);
+            } else {
+                group.change(change, onResponse);
+            }
         } else if (message instanceof GatewayMessage.DeleteEvaluations delete) {
             handler.delete(delete, term, published.get(), onResponse);
         } else if (message instanceof GatewayMessage.DescribeMembers) {
@@ -240,6 +266,24 @@ public final class LeaderAgent implements WakeableAgent {
         } else {
             group.read(requestId, onResponse);
         }
+    }
+
+    /** A server that was removed hears of no leader, and lets its clients go. */
+    private @Nullable ClientRelay activeRelay() {
+        return relay == null || raft.status().group().isRemoved() ? null : relay;
+    }
+
+    /** Clients use a non-voting server only if their configuration names it: it may be far from them. */
+    private Answer servers(long requestId) {
+        int ownId = raft.status().memberId();
+        boolean isProxy = activeRelay() != null;
+        List<GatewayMessage.ServerPlace> voters = members.places().stream()
+                .filter(place -> Tables.NON_VOTERS.stored(seen, place.memberId()) == null)
+                .filter(place -> !isProxy || place.memberId() != ownId)
+                .toList();
+        return isProxy
+                ? new GatewayMessage.Proxy(requestId, members.placeOf(ownId), voters)
+                : new GatewayMessage.Servers(requestId, leaderId, voters);
     }
 
     void onToLeader(LeaderMessage.ToLeader request) {
@@ -256,6 +300,9 @@ public final class LeaderAgent implements WakeableAgent {
 
     void onServerEvent(LinkEvent event) {
         event.deliver(toLeader);
+        if (relay != null) {
+            relay.onServerEvent(event);
+        }
     }
 
     /** See {@link LeaderTasks#queueView()}. Any thread. */
@@ -294,6 +341,7 @@ public final class LeaderAgent implements WakeableAgent {
     public int doWork() {
         int workCount = inbox.drain(delivery, DRAIN_MAX) + leaderTasks.drainPlanners(delivery, DRAIN_MAX);
         workCount += onViews() + onRequests();
+        workCount += registration.doWork(seen, members.clockMs()) + (relay == null ? 0 : relay.doWork());
         if (leading) {
             workCount += levelUpgrade.doWork(raft.logTimeMs());
             workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.logTimeMs());

@@ -37,6 +37,11 @@ public interface MemberLinks {
         return List.of();
     }
 
+    /** Where a server accepts requests, also one that is configured but no member yet. */
+    default GatewayMessage.ServerPlace placeOf(int memberId) {
+        return new GatewayMessage.ServerPlace(memberId, List.of());
+    }
+
     /** The response to a request for which no leader was found in time. */
     default Answer unreachable(long requestId) {
         return new GatewayMessage.Busy(requestId);

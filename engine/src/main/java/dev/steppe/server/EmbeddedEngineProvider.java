@@ -74,7 +74,8 @@ public final class EmbeddedEngineProvider implements EngineProvider {
                 cluster == null ? ServerConfig.Lanes.NONE : lanes(config.region(), cluster),
                 work,
                 config.watcher().settings(),
-                config.watcher().name());
+                config.watcher().name(),
+                cluster != null && cluster.isNonVoting());
     }
 
     /**

@@ -54,9 +54,14 @@ record RegionMembers(
     @Override
     public List<GatewayMessage.ServerPlace> places() {
         return raft.status().group().membership().servers().stream()
-                .map(member -> new GatewayMessage.ServerPlace(member.memberId(), addressesOf(member.memberId())))
+                .map(member -> placeOf(member.memberId()))
                 .filter(place -> !place.addresses().isEmpty())
                 .toList();
+    }
+
+    @Override
+    public GatewayMessage.ServerPlace placeOf(int memberId) {
+        return new GatewayMessage.ServerPlace(memberId, addressesOf(memberId));
     }
 
     /**

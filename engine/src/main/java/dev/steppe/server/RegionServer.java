@@ -92,7 +92,7 @@ public final class RegionServer implements AutoCloseable {
         faults = shutdown.faults();
         isInvoked = config.work().layout() == ThreadLayout.INVOKED;
         heartbeatMs = config.work().heartbeatMs();
-        plannerCount = config.work().planners();
+        plannerCount = config.plannerCount();
     }
 
     /**

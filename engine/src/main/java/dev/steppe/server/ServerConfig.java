@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param work threads, planners, heartbeats and retention
  * @param watcher settings passed to the rollout watcher, uninterpreted
  * @param watcherName the name of the rollout watcher's provider; empty = the default one
+ * @param isNonVoting this server adds itself to its region as a learner that is never promoted, plans nothing, and
+ *     relays the requests of its clients to the leader. It must be {@linkplain RaftConfig.Options#joining() joining}
  */
 @Api
 public record ServerConfig(
@@ -31,7 +33,32 @@ public record ServerConfig(
         Lanes lanes,
         Work work,
         SortedMap<String, String> watcher,
-        String watcherName) {
+        String watcherName,
+        boolean isNonVoting) {
+
+    /** Refuses a non-voting server that is one of the first members, or has no lane for requests. */
+    public ServerConfig {
+        if (isNonVoting && (!raft.options().isJoining() || lanes.address().isEmpty())) {
+            throw new IllegalArgumentException(
+                    "a non-voting server joins over its lanes: set RaftConfig.Options.joining() and an address");
+        }
+    }
+
+    /** A server that may vote. */
+    public ServerConfig(
+            RaftConfig raft,
+            Path directory,
+            Lanes lanes,
+            Work work,
+            SortedMap<String, String> watcher,
+            String watcherName) {
+        this(raft, directory, lanes, work, watcher, watcherName, false);
+    }
+
+    /** The planners of this server: none if it is non-voting. */
+    int plannerCount() {
+        return isNonVoting ? 0 : work.planners();
+    }
 
     /** With the default rollout watcher. */
     public ServerConfig(RaftConfig raft, Path directory, Lanes lanes, Work work, SortedMap<String, String> watcher) {

@@ -14,6 +14,7 @@ import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.node.NodeWorld;
 import dev.steppe.raft.node.RaftNode;
+import dev.steppe.raft.quorum.Membership;
 import dev.steppe.rank.Scorer;
 import dev.steppe.region.RegionDirectory;
 import dev.steppe.region.spi.RolloutWatcherProvider;
@@ -119,6 +120,14 @@ final class ServerWiring {
     }
 
     private ServerParts wire(RaftNode<CommandOutcome> node, @Nullable Archive archive) throws OperatingFault {
+        Membership membership = node.status().group().membership();
+        if (config.isNonVoting()
+                && membership.voterCount() == 1
+                && membership.isVoter(config.raft().memberId())) {
+            throw new OperatingFault(
+                    "server " + config.raft().memberId() + " is the only voter of its region and cannot"
+                            + " be non-voting: add another server and promote it first");
+        }
         ShiftedLog raft = new ShiftedLog(node, agentWiring.published());
         long ticketBase = TICKET_BASE_MIN + world.entropy().get().nextBelow(TICKET_BASE_RANGE);
         AgentWiring.Agents wired = agentWiring.wire(
@@ -135,6 +144,12 @@ final class ServerWiring {
         ExternalLinks forward = forward(leader);
         wired.connect(forward);
         leader.connect(new RegionMembers(config, world.clock(), raft, forward, world.network() == null));
+        if (config.isNonVoting()) {
+            leader.neverVote(config.raft().members().stream()
+                    .filter(member -> member.id() == config.raft().memberId())
+                    .findFirst()
+                    .orElseThrow());
+        }
         List<Agent> agents = new ArrayList<>(node.agents());
         agents.addAll(wired.all());
         if (archive != null && config.work().layout() != ThreadLayout.INVOKED) {
@@ -157,7 +172,7 @@ final class ServerWiring {
         PlannerConfig planning = PlannerConfig.DEFAULT.withEntryBytes(entryMaxBytes);
         List<Scorer> scorers = scorers();
         List<Planner> planners = new ArrayList<>();
-        for (int i = 0; i < work.planners(); i++) {
+        for (int i = 0; i < config.plannerCount(); i++) {
             planners.add(new Planner(planning.at(i, work.planners()), scorers));
         }
         return new AgentWiring.Scheduling(

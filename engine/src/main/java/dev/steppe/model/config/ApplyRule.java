@@ -188,6 +188,9 @@ public enum ApplyRule {
      */
     PENDING_REPORTS_RECONNECT(2),
 
+    /** Servers may be marked as non-voting. Before, a leader would promote or remove them like any learner. */
+    KEEPS_NON_VOTERS(2),
+
     /** One entry may start several children that have names. Before, each has an entry of its own. */
     DISPATCHES_SHARE_ENTRIES(2),
 

@@ -225,6 +225,9 @@ public enum RefusalCode {
             "member {member} is already in the group, at {address}: give the new server an id that was never used"),
     MEMBER_NOT_FOUND(Category.NOT_FOUND, "member {member} is not in the group, which has {group}"),
     MEMBER_IS_NO_VOTER(Category.WRONG_STATE, "member {member} cannot lead, as it is no voter: the group has {group}"),
+    MEMBER_IS_NON_VOTING(
+            Category.WRONG_STATE,
+            "member {member} is a non-voting server: restart it without that setting before you promote it"),
     MEMBER_IS_ONLY_VOTER(
             Category.WRONG_STATE, "member {member} is the only voter: add another server and promote it first"),
     MEMBER_WITHOUT_PORT(

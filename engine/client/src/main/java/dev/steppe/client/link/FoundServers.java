@@ -1,6 +1,8 @@
 package dev.steppe.client.link;
 
+import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.FindServers;
+import dev.steppe.gateway.GatewayMessage.Proxy;
 import dev.steppe.gateway.GatewayMessage.ServerPlace;
 import dev.steppe.gateway.GatewayMessage.Servers;
 import dev.steppe.gateway.LeaderRequests;
@@ -9,6 +11,8 @@ import dev.steppe.gateway.ServerListener;
 import dev.steppe.transport.Link;
 import dev.steppe.transport.PeerPolicy;
 import dev.steppe.transport.Transport;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,13 +21,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Asks the servers of a region for each other, and keeps a link to each that no configured address leads to. Owned by
- * the thread of the {@link GatewayClient}.
+ * Asks the servers of a region for each other, and keeps a link to each that no configured address leads to. While a
+ * configured address leads to a non-voting server, that proxy is the only server dialled. Owned by the thread of the
+ * {@link GatewayClient}.
  */
 final class FoundServers {
     private static final long REPEAT_MS = 30_000;
     /** While there is no link to the leader. */
     private static final long REPEAT_MISSING_MS = 250;
+
+    /** How long a proxy may be away, as for a restart, before the other servers are dialled. */
+    private static final long PROXY_WAIT_MS = 3_000;
+
+    private static final int NONE = -1;
 
     private final Transport transport;
     private final Predicate<LinkEvent> owner;
@@ -31,12 +41,28 @@ final class FoundServers {
     private final LongSupplier requestIds;
     private final Consumer<List<ServerPlace>> onFound;
     /** Links through configured addresses. */
-    private final Map<Integer, Link> configured = new TreeMap<>();
+    private final Map<Integer, Configured> configured = new TreeMap<>();
+
+    /** Configured addresses whose servers have no known id, and those of them that are being dialled. */
+    private final Map<String, Predicate<LinkEvent>> listeners = new LinkedHashMap<>();
+
+    private final Map<String, Transport.Dialling> diallings = new TreeMap<>();
 
     private final Map<Integer, Dialled> found = new TreeMap<>();
     private List<ServerPlace> known = List.of();
+    /** Servers with a new link, which have yet to be asked whether they are proxies. */
+    private final ArrayDeque<Integer> unidentified = new ArrayDeque<>();
+
+    private int proxyId = NONE;
+    /** The voters as the proxy has named them, and when they are dialled. */
+    private List<ServerPlace> fallback = List.of();
+
+    private long fallbackDueMs = Long.MAX_VALUE;
+    private boolean isProxyLost;
     private boolean isRequesting;
     private long requestedMs = Long.MIN_VALUE / 2;
+
+    private record Configured(String address, Link link) {}
 
     private record Dialled(List<String> addresses, Transport.Dialling dialling) {}
 
@@ -60,32 +86,105 @@ final class FoundServers {
         this.onFound = onFound;
     }
 
+    /** Keeps a link to whichever server is at a configured address; {@code listener} calls {@link #onConfigured}. */
+    void dialConfigured(String address, Predicate<LinkEvent> listener) {
+        listeners.put(address, listener);
+        resumeDialling();
+    }
+
+    private void resumeDialling() {
+        listeners.forEach((address, listener) -> diallings.computeIfAbsent(
+                address,
+                unused ->
+                        transport.dialPatiently(address, PeerPolicy.sameRegionServers(), new UnknownServer(listener))));
+    }
+
+    /** The server that takes all requests; -1 if there is no link to a proxy. */
+    int proxyId() {
+        return proxyId;
+    }
+
     /** Something happened on a link to a configured address. */
-    void onConfigured(LinkEvent event) {
+    void onConfigured(String address, LinkEvent event) {
         if (event instanceof LinkEvent.Up up) {
-            configured.put(up.memberId(), up.link());
+            configured.put(up.memberId(), new Configured(address, up.link()));
             close(up.memberId());
-            requestedMs = Long.MIN_VALUE / 2;
+            unidentified.add(up.memberId());
         } else if (event instanceof LinkEvent.Down down) {
-            configured.remove(down.memberId(), down.link());
+            boolean wasOpen = configured.remove(down.memberId(), new Configured(address, down.link()));
+            if (wasOpen && down.memberId() == proxyId) {
+                proxyId = NONE;
+                isProxyLost = true;
+            }
         }
     }
 
     /** Repeats the request when it is time; returns the number of requests. */
     int doWork(long nowMs) {
-        boolean isMissing = requests.isLeaderMissing();
+        if (isProxyLost) {
+            isProxyLost = false;
+            fallbackDueMs = nowMs + PROXY_WAIT_MS;
+        } else if (nowMs >= fallbackDueMs) {
+            fallbackDueMs = Long.MAX_VALUE;
+            resumeDialling();
+            dial(fallback);
+        }
+        while (!unidentified.isEmpty()) {
+            int memberId = unidentified.removeFirst();
+            requestedMs = nowMs;
+            requests.askMember(
+                    memberId, new FindServers(requestIds.getAsLong()), response -> onResponse(memberId, response));
+        }
+        boolean isMissing = proxyId == NONE && requests.isLeaderMissing();
         if (isRequesting || !requests.hasLink() || nowMs - requestedMs < (isMissing ? REPEAT_MISSING_MS : REPEAT_MS)) {
             return 0;
         }
         isRequesting = true;
         requestedMs = nowMs;
+        int targetId = proxyId;
         requests.ask(new FindServers(requestIds.getAsLong()), response -> {
             isRequesting = false;
-            if (response instanceof Servers servers && !servers.servers().isEmpty()) {
-                dial(servers.servers());
-            }
+            onResponse(targetId, response);
         });
         return 1;
+    }
+
+    /** {@code memberId} has responded; -1 = any server. */
+    private void onResponse(int memberId, Answer response) {
+        if (response instanceof Proxy proxy) {
+            stayWith(proxy);
+        } else if (response instanceof Servers servers
+                && !servers.servers().isEmpty()
+                && (proxyId == NONE || proxyId == memberId)) {
+            proxyId = NONE; // If it was a proxy, it has been removed from the region.
+            resumeDialling();
+            dial(servers.servers());
+        }
+    }
+
+    private void stayWith(Proxy proxy) {
+        int memberId = proxy.proxy().memberId();
+        Configured own = configured.get(memberId);
+        if (own == null || (proxyId != NONE && proxyId != memberId)) {
+            return;
+        }
+        fallback = proxy.voters();
+        if (proxyId == memberId) {
+            return;
+        }
+        proxyId = memberId;
+        isProxyLost = false;
+        fallbackDueMs = Long.MAX_VALUE;
+        List.copyOf(found.keySet()).forEach(this::close);
+        diallings.forEach((address, dialling) -> {
+            if (!address.equals(own.address())) {
+                dialling.close();
+            }
+        });
+        diallings.keySet().retainAll(List.of(own.address()));
+        // Nor are the voters dialled after a restart.
+        known = List.of();
+        onFound.accept(known);
     }
 
     private void dial(List<ServerPlace> servers) {

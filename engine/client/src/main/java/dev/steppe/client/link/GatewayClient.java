@@ -23,8 +23,8 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Sends requests to the servers of one region over the forward lane and finds their leader: one server that answers is
- * enough to learn where the others are. Owned by the thread that runs it as an agent; only {@link #post} is
- * thread-safe.
+ * enough to learn where the others are. A configured server that is non-voting takes all requests while it can be
+ * reached. Owned by the thread that runs it as an agent; only {@link #post} is thread-safe.
  *
  * <p>Every request is answered exactly once. It is sent again until {@code timeoutMs} has passed if a server is busy or
  * not the leader. It is answered with {@code Unknown} if its link ended, or if there was no response within that time.
@@ -61,7 +61,7 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
         transport.announceLevel(ApplyRule.NEWEST_LEVEL);
         this.clock = clock;
         requests = new LeaderRequests(
-                new LeaderRequests.Route() {}, new LeaderRequests.Patience(timeoutMs, timeoutMs, true), this::nowMs);
+                new ProxyRoute(), new LeaderRequests.Patience(timeoutMs, timeoutMs, true), this::nowMs);
         found = new FoundServers(
                 transport,
                 event -> inbox.offer(() -> event.deliver(requests)),
@@ -111,13 +111,13 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
 
     @Override
     public void onStart() {
-        Predicate<LinkEvent> owner = event -> inbox.offer(() -> {
-            event.deliver(requests);
-            found.onConfigured(event);
-        });
         for (ServerLane server : servers) {
+            Predicate<LinkEvent> owner = event -> inbox.offer(() -> {
+                event.deliver(requests);
+                found.onConfigured(server.address(), event);
+            });
             if (server.memberId() == UNKNOWN_ID) {
-                transport.dialPatiently(server.address(), PeerPolicy.sameRegionServers(), new UnknownServer(owner));
+                found.dialConfigured(server.address(), owner);
                 continue;
             }
             ServerListener listener = new ServerListener(server.memberId(), owner);
@@ -153,5 +153,13 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
     @Override
     public void onClose() {
         transport.close();
+    }
+
+    /** A proxy stands for the leader. */
+    private final class ProxyRoute implements LeaderRequests.Route {
+        @Override
+        public int leaderId(int learned) {
+            return found.proxyId() > 0 ? found.proxyId() : learned;
+        }
     }
 }

@@ -1,0 +1,42 @@
+package dev.steppe.gateway;
+
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.gateway.GatewayMessage.ChangeMembers;
+import dev.steppe.gateway.GatewayMessage.MemberChange;
+import dev.steppe.gateway.GatewayMessage.Proxy;
+import dev.steppe.gateway.GatewayMessage.Refused;
+import dev.steppe.gateway.GatewayMessage.Relayed;
+import dev.steppe.gateway.GatewayMessage.RelayedResponse;
+import dev.steppe.gateway.GatewayMessage.Servers;
+import dev.steppe.model.config.ApplyRule;
+import java.util.List;
+
+/** What a peer can read, by the level that its build has announced. */
+final class OlderPeers {
+    private OlderPeers() {}
+
+    /**
+     * An older build would not know the code of a refusal, and gets its message. To an older client, a non-voting
+     * server is the only server and the leader.
+     */
+    static Answer readable(Answer response, int peerLevel) {
+        if (peerLevel >= ApplyRule.NEWEST_LEVEL) {
+            return response;
+        } else if (response instanceof Refused refused) {
+            return new Refused(refused.requestId(), refused.sentence());
+        } else if (response instanceof RelayedResponse relayed) {
+            return new RelayedResponse(relayed.requestId(), readable(relayed.response(), peerLevel));
+        } else if (response instanceof Proxy found && !ApplyRule.KEEPS_NON_VOTERS.holdsAt(peerLevel)) {
+            return new Servers(found.requestId(), found.proxy().memberId(), List.of(found.proxy()));
+        }
+        return response;
+    }
+
+    /** Whether the request is of a non-voting server, and the peer knows no such servers. */
+    static boolean lacksNonVoters(Ask request, int peerLevel) {
+        return !ApplyRule.KEEPS_NON_VOTERS.holdsAt(peerLevel)
+                && (request instanceof Relayed
+                        || (request instanceof ChangeMembers change && change.change() == MemberChange.ADD_NON_VOTING));
+    }
+}
