@@ -29,7 +29,7 @@ public interface HttpServer extends AutoCloseable {
      * @param query as sent; empty if there is none
      * @param origin page from which a browser sent it; null if it is no browser
      * @param host the host that the client requested, with its port
-     * @param isForwarded whether another agent has passed it on
+     * @param provenance its way through other agents
      * @param secret of its ACL token; empty if it has none
      * @param lacksCertificate whether it came over TLS without the certificate of an operator or a server
      */
@@ -39,12 +39,21 @@ public interface HttpServer extends AutoCloseable {
             String query,
             @Nullable String origin,
             String host,
-            boolean isForwarded,
+            Provenance provenance,
             String secret,
             Content body,
             boolean lacksCertificate) {
         /** The header with the secret. */
         static final String TOKEN_HEADER = "X-Nomad-Token";
+
+        /** Whether another agent has relayed it for a user; false for the requests that an agent makes itself. */
+        public boolean isForwarded() {
+            return provenance.hopCount() > 0;
+        }
+
+        public Request withQuery(String newQuery) {
+            return new Request(method, path, newQuery, origin, host, provenance, secret, body, lacksCertificate);
+        }
 
         @Override
         public String toString() {

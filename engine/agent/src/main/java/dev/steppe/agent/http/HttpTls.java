@@ -7,17 +7,18 @@ import dev.steppe.transport.PeerName;
 import dev.steppe.transport.PeerRole;
 import dev.steppe.transport.tls.TlsConfig;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.http.WebSocket;
-import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.ServerSSLOptions;
+import io.vertx.core.net.TrustOptions;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,27 +65,49 @@ public final class HttpTls {
                 .setTrustOptions(trust());
     }
 
-    /** An address states where an agent is, and its certificate who it is: {@link #mayAnswer} checks that. */
-    void secure(HttpClientOptions options) {
-        options.setSsl(true).setVerifyHost(false).setKeyCertOptions(key()).setTrustOptions(trust());
-    }
-
-    /** The same for WebSockets. */
-    void secure(WebSocketClientOptions options) {
-        options.setSsl(true).setVerifyHost(false).setKeyCertOptions(key()).setTrustOptions(trust());
-    }
-
-    /** The same for a client that exists already. */
-    ClientSSLOptions ofClient() {
-        return new ClientSSLOptions()
-                .setHostnameVerificationAlgorithm("")
-                .setKeyCertOptions(key())
+    /** An address states where an agent is, and its certificate who it is: {@link #shows} checks that. */
+    void secure(HttpClientOptions options, boolean isKeyless) {
+        options.setSsl(true)
+                .setVerifyHost(false)
+                .setKeyCertOptions(isKeyless ? null : key())
                 .setTrustOptions(trust());
     }
 
-    /** The same without a certificate of this agent. */
-    ClientSSLOptions ofKeylessClient() {
-        return ofClient().setKeyCertOptions(null);
+    /** The same for a client that exists already. */
+    ClientSSLOptions ofClient(boolean isKeyless) {
+        return new ClientSSLOptions()
+                .setHostnameVerificationAlgorithm("")
+                .setKeyCertOptions(isKeyless ? null : key())
+                .setTrustOptions(trust());
+    }
+
+    /** The same for one connection, whose handshake fails unless the peer has the identity. Reads a file. */
+    ClientSSLOptions expecting(Destination.Identity identity, boolean isKeyless, Vertx loops) throws Exception {
+        X509TrustManager authorities =
+                (X509TrustManager) trust().getTrustManagerFactory(loops).getTrustManagers()[0];
+        return ofClient(isKeyless).setTrustOptions(TrustOptions.wrap(new IdentityTrust(authorities, identity)));
+    }
+
+    /** Trusts the agents that have a certificate of the authorities, and the identity. */
+    private record IdentityTrust(X509TrustManager authorities, Destination.Identity identity)
+            implements X509TrustManager {
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            authorities.checkServerTrusted(chain, authType);
+            if (!shows(List.<Certificate>of(chain), identity)) {
+                throw new CertificateException(AgentConnections.WRONG_CERTIFICATE);
+            }
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            throw new CertificateException("this end only connects");
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return authorities.getAcceptedIssuers();
+        }
     }
 
     /** Waits for a change of options, which reads the files. */
@@ -135,29 +159,23 @@ public final class HttpTls {
     }
 
     /**
-     * Whether the agent that has accepted the connection may answer a request for {@code path}: a server, or a client
-     * if the request is about its machine. Otherwise a client that took the address of a server would get its jobs.
+     * Whether the agent that has accepted the connection has the identity. Otherwise a client that took the address of
+     * a server, or of another node, would receive their requests and tokens.
      */
-    static boolean mayAnswer(HttpConnection connection, String path) {
+    static boolean shows(HttpConnection connection, Destination.Identity identity) {
         try {
-            return mayAnswer(name(connection.peerCertificates()), path);
-        } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
+            return shows(connection.peerCertificates(), identity);
+        } catch (SSLPeerUnverifiedException e) {
             return false;
         }
     }
 
-    /** The same for a WebSocket. */
-    static boolean mayAnswer(WebSocket socket, String path) {
+    private static boolean shows(@Nullable List<Certificate> chain, Destination.Identity identity) {
         try {
-            return mayAnswer(name(socket.peerCertificates()), path);
+            return name(chain).filter(identity::matches).isPresent();
         } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
             return false;
         }
-    }
-
-    private static boolean mayAnswer(Optional<PeerName> name, String path) {
-        boolean isOfMachine = path.startsWith(ApiPaths.CLIENT) || path.startsWith(ApiPaths.MONITOR);
-        return name.isPresent() && (name.get().role() == PeerRole.SERVER || isOfMachine);
     }
 
     private static Optional<PeerName> name(@Nullable List<Certificate> chain)

@@ -1,18 +1,17 @@
 package dev.steppe.agent.http;
 
-/** Ends the handling of a request that another agent must answer: it is passed on as a whole. */
+/** Ends the handling of a request that another agent must serve: the whole request is forwarded. */
 public final class ServedElsewhere extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final String address;
+    private final transient Destination destination;
 
-    /** {@code address} is that of the other agent, {@code HOST:PORT}. */
-    public ServedElsewhere(String address) {
-        super("ask the agent at " + address, null, false, false);
-        this.address = address;
+    public ServedElsewhere(Destination destination) {
+        super("served by " + destination.name(), null, false, false);
+        this.destination = destination;
     }
 
-    public String address() {
-        return address;
+    public Destination destination() {
+        return destination;
     }
 }

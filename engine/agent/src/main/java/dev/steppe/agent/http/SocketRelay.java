@@ -8,10 +8,12 @@ import java.util.concurrent.CompletionStage;
 /** Sends what it receives to another WebSocket, which closes with its own one. A slow reader slows the sender down. */
 final class SocketRelay implements SocketReceiver {
     private final boolean isComplete;
+    private final Runnable ended;
     private final CompletableFuture<Socket> target = new CompletableFuture<>();
 
-    /** {@code isComplete}: whether every text is passed on before the other WebSocket closes. */
-    SocketRelay(boolean isComplete) {
+    /** {@code isComplete}: whether every text is passed on before the other WebSocket closes and {@code ended} runs. */
+    SocketRelay(boolean isComplete, Runnable ended) {
+        this.ended = ended;
         this.isComplete = isComplete;
     }
 
@@ -39,5 +41,6 @@ final class SocketRelay implements SocketReceiver {
 
     private void close() {
         CompletableFuture<Void> unused = target.thenAccept(Socket::close);
+        ended.run();
     }
 }

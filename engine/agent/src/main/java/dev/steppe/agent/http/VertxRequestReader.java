@@ -177,7 +177,7 @@ final class VertxRequestReader {
                 request.query() == null ? "" : request.query(),
                 request.getHeader("Origin"),
                 String.valueOf(request.getHeader("Host")),
-                request.getHeader(HttpForwarder.HEADER) != null,
+                Provenance.of(request.headers()),
                 secret(),
                 content,
                 exchange.lacksCertificate());

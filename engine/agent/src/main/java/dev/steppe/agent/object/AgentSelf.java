@@ -41,11 +41,11 @@ public record AgentSelf(
     /** The server of the agent. */
     public record Server(boolean enabled, int numSchedulers) {}
 
-    /** Counters and states; as in Nomad, all values are strings. */
+    /** Counters and states; as in Nomad, all values are strings. Only a server has a role and a log. */
     public record Stats(
-            @JsonProperty("nomad") ServerStats server,
+            @JsonProperty("nomad") @Omitted @Nullable ServerStats server,
             @JsonProperty("client") @Omitted @Nullable ClientStats client,
-            @JsonProperty("raft") RaftStats raft) {}
+            @JsonProperty("raft") @Omitted @Nullable RaftStats raft) {}
 
     /** The role of the server. */
     public record ServerStats(

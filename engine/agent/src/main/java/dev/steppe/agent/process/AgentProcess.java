@@ -13,6 +13,7 @@ import dev.steppe.transport.tls.TlsCredentials;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -58,8 +59,9 @@ public final class AgentProcess implements AutoCloseable {
         }
         client = ownClient;
         List<MachineClient> machines = ownClient == null ? List.of() : List.of(ownClient.machine());
-        RegionAccess access =
-                ownServer != null ? ownServer.access(machines) : new ClientAccess(started.region(), machines.get(0));
+        RegionAccess access = ownServer != null
+                ? ownServer.access(machines)
+                : new ClientAccess(started.region(), machines.get(0), placesOfClient(started));
         ApiOptions options = new ApiOptions(
                 started.tls(),
                 CertificateWatch.of(certificates(started), world.wallClock()::time),
@@ -74,6 +76,10 @@ public final class AgentProcess implements AutoCloseable {
                 machine -> machine.session().disks().connect(source -> opened.snapshot(started.region(), source)));
         address = opened.listen(
                 started.region(), started.http().host(), started.http().port());
+    }
+
+    private static RegionAccess.Places placesOfClient(AgentConfig config) {
+        return new RegionAccess.Places("", Collections.emptySortedMap(), config.name(), config.datacenter());
     }
 
     /** Files whose certificates end one day. */

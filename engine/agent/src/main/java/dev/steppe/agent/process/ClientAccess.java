@@ -18,9 +18,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A region of which only a client runs in this process: it knows its own allocations, and no state. Any thread. */
-record ClientAccess(String region, MachineClient machine, StateView view) implements RegionAccess {
-    ClientAccess(String region, MachineClient machine) {
-        this(region, machine, new StateStore().view());
+record ClientAccess(String region, MachineClient machine, Places places, StateView view) implements RegionAccess {
+    ClientAccess(String region, MachineClient machine, Places places) {
+        this(region, machine, places, new StateStore().view());
     }
 
     @Override

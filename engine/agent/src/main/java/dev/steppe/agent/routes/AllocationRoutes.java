@@ -5,6 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.routing.Call;
@@ -103,10 +104,10 @@ final class AllocationRoutes {
         AllocationWriter writer = new AllocationWriter(state.rows());
         Found found = Found.ofJob(row.slot().job(), writer.modifyIndex(row), () -> writer.allocation(row));
         // A client of an earlier release stores the states of its tasks only after a failure, but answers for them.
-        String address = ReportedTasks.exist(state.view(), row) ? "" : TaskRoutes.remoteAddress(call);
-        return address.isEmpty()
+        Destination client = ReportedTasks.exist(state.view(), row) ? null : TaskRoutes.destination(call);
+        return client == null
                 ? found
-                : found.with(new Found.Remote("TaskStates", address, TaskRoutes.statesPath(call.path("id"))));
+                : found.with(new Found.Remote("TaskStates", client, TaskRoutes.statesPath(call.path("id"))));
     }
 
     private static Allocation existing(Call call) {

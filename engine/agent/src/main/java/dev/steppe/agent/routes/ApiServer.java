@@ -2,13 +2,13 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 import static dev.steppe.agent.http.HttpStatus.METHOD_NOT_ALLOWED;
-import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.audit.AuditTrail;
 import dev.steppe.agent.http.ApiPaths;
-import dev.steppe.agent.http.HttpForwarder;
+import dev.steppe.agent.http.Destination;
+import dev.steppe.agent.http.Forwarder;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
@@ -18,6 +18,7 @@ import dev.steppe.agent.http.LoopbackGuard;
 import dev.steppe.agent.http.MemoryBudget;
 import dev.steppe.agent.http.OpenConnections;
 import dev.steppe.agent.http.Query;
+import dev.steppe.agent.http.Readiness;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.http.VertxHttpServer;
@@ -38,7 +39,9 @@ import dev.steppe.agent.state.RegionFeed;
 import dev.steppe.agent.state.Regions;
 import dev.steppe.agent.state.ResponseCache;
 import dev.steppe.agent.state.ServerAddresses;
+import dev.steppe.agent.state.StatePoller;
 import dev.steppe.agent.tls.CertificateWatch;
+import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.download.ResponseStream;
 import dev.steppe.gateway.Predecessor;
@@ -80,6 +83,9 @@ public final class ApiServer implements AutoCloseable {
 
     private static final int FILE_THREADS = 4;
     private static final int HELD_MAX = 20_000;
+    /** How long a read waits for its region to elect a leader. */
+    private static final long LEADER_WAIT_MS = 5_000;
+
     private static final long CERTIFICATE_CHECK_SECONDS = TimeUnit.HOURS.toSeconds(12);
 
     private final FeedExecutor feeds = new FeedExecutor();
@@ -89,7 +95,10 @@ public final class ApiServer implements AutoCloseable {
     private final ThreadPoolExecutor largeBodies = pool("api-large", 1, SLOW_QUEUE_MAX);
     private final Vertx loops = VertxHttpServer.loops();
     private final @Nullable HttpTls tls;
-    private final HttpForwarder forwarder;
+    private final Forwarder forwarder;
+    private final Forwarding forwarding;
+    private final StatePoller poller = new StatePoller(feeds);
+    private final RepeatedWrites repeatedWrites;
     private final ReadDispatcher reads;
     private final Regions regions;
     private final RouteTable routes;
@@ -112,8 +121,11 @@ public final class ApiServer implements AutoCloseable {
         certificates = options.certificates();
         tokens = new TokenCheck(options.acl(), wallClock);
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
-        forwarder = new HttpForwarder(loops, tls);
-        reads = new ReadDispatcher(forwarder, (exchanges, work) -> compute(workers, exchanges, work));
+        forwarder = Forwarder.start(loops, tls);
+        forwarding = new Forwarding(
+                forwarder, tls != null && options.clientCertificates() == ClientCertificates.OF_OPERATORS);
+        repeatedWrites = new RepeatedWrites(wallClock, poller);
+        reads = new ReadDispatcher((exchanges, work) -> compute(workers, exchanges, work));
         AtomicInteger freeReads = new AtomicInteger(HELD_MAX);
         List<Region> followed = new ArrayList<>();
         for (RegionAccess access : accesses) {
@@ -158,7 +170,7 @@ public final class ApiServer implements AutoCloseable {
     public void renewCertificates() throws OperatingFault {
         if (tls != null) {
             certificates.read();
-            forwarder.renew(tls);
+            forwarder.renewCertificates();
             for (VertxHttpServer server : servers.values()) {
                 server.renew(tls);
             }
@@ -180,6 +192,10 @@ public final class ApiServer implements AutoCloseable {
                 tls,
                 connections,
                 (request, exchange) -> {
+                    if (Readiness.isProbe(request)) { // Not behind the workers: a busy agent is not a silent one.
+                        exchange.respond(readiness(own).response());
+                        return;
+                    }
                     Rights rights = tokens.rights(own, request.secret());
                     Response known = isAllowed(request) && certificateCheck.admits(request, rights)
                             ? ReadDispatcher.known(own, request, rights)
@@ -197,9 +213,18 @@ public final class ApiServer implements AutoCloseable {
         return (tls == null ? "http://" : "https://") + host + ":" + server.port();
     }
 
+    private Readiness readiness(Region own) {
+        if (!own.access().isServer()) {
+            return new Readiness(false, 0);
+        }
+        return new Readiness(!own.access().isReady(), repeatedWrites.offerTimeMs(own));
+    }
+
     /** Requests the data of an ended allocation from the agent of its node. Blocks. */
     public ResponseStream snapshot(String region, Predecessor source) throws IOException {
-        return forwarder.download(source.address(), ApiPaths.snapshotPath(new PublicIds(region).text(source.id())));
+        return forwarder.download(
+                Destination.node(region, source.nodeId(), Destination.ANY_CLIENT, source.address()),
+                ApiPaths.snapshotPath(new PublicIds(region).text(source.id())));
     }
 
     /** Ends every connection, blocking query and thread. */
@@ -270,9 +295,11 @@ public final class ApiServer implements AutoCloseable {
                     InputCheck.of(route, match.parameters(), Query.of(request.query()), request.body());
             Query query = passed.query();
             String region = query.text("region");
-            String address = regions.remoteAddress(region);
-            if (!address.isEmpty()) {
-                forwarder.forward(address, request, exchange);
+            if (!own.access().isServer() && !Forwarding.staysOnClient(own, match, query, request)) {
+                forwarding.toServers(own, route, query, request, exchange);
+                return;
+            } else if (!region.isEmpty() && !regions.has(region)) {
+                forwarding.to(regions.destination(region), own, route, request, exchange);
                 return;
             }
             Region target = region.isEmpty() ? own : regions.named(region);
@@ -287,25 +314,46 @@ public final class ApiServer implements AutoCloseable {
                     tokens.caller(route, target, request.secret()));
             certificateCheck.require(request, call.rights());
             call.authorize(target.access().view());
-            boolean isOfTask = route.path().startsWith(ApiPaths.CLIENT);
-            if (!isOfTask
-                    && !ApiRoutes.isOfAgent(route)
-                    && !route.path().equals(ExecRoute.ACTION_PATH)
-                    && !call.region().access().isServer()) {
-                throw new RequestRefused(NOT_IMPLEMENTED, "this agent is a client: send the request to a server");
-            }
-            address = isOfTask
-                    ? TaskRoutes.remoteAddress(call)
-                    : route.path().equals(ApiPaths.MONITOR) ? MonitorRoute.remoteAddress(call) : "";
-            if (address.isEmpty()) {
-                respond(route.endpoint(), call, passed.warnings(), request, exchange);
+            Admitted admitted = new Admitted(route, call, passed.warnings(), request);
+            if (needsReceipt(admitted)) {
+                repeatedWrites.once(target, request, exchange, collector -> serve(admitted, collector, false));
             } else {
-                forwarder.forward(address, request, exchange);
+                serve(admitted, exchange, route.method().equals("GET"));
             }
-        } catch (ServedElsewhere elsewhere) {
-            forwarder.forward(elsewhere.address(), request, exchange);
         } catch (RuntimeException | StackOverflowError fault) {
             exchange.respond(Responses.refusal(fault));
+        }
+    }
+
+    /** A request that its route's rule has admitted in a region of this process. */
+    private record Admitted(Route route, Call call, List<String> warnings, Request request) {}
+
+    /** A caller without rights must not fill the log. Its writes, a bootstrap or a login, succeed only once anyway. */
+    private static boolean needsReceipt(Admitted admitted) {
+        Call call = admitted.call();
+        return !admitted.request().provenance().writeId().isEmpty()
+                && !admitted.route().method().equals("GET")
+                && call.region().access().isServer()
+                && (call.rights().isManagement() || !call.rights().policies().isEmpty());
+    }
+
+    private void serve(Admitted admitted, Exchange exchange, boolean mayAwaitLeader) {
+        Route route = admitted.route();
+        Call call = admitted.call();
+        try {
+            try {
+                Forwarding.requireHere(route, call);
+                respond(route.endpoint(), call, admitted.warnings(), admitted.request(), exchange);
+            } catch (ServedElsewhere elsewhere) {
+                forwarding.to(elsewhere.destination(), call.region(), route, admitted.request(), exchange);
+            }
+        } catch (RuntimeException | StackOverflowError fault) {
+            if (mayAwaitLeader && Region.isNoLeader(fault)) {
+                poller.await(call.region().access()::isReady, LEADER_WAIT_MS)
+                        .thenRun(() -> compute(workers, List.of(exchange), () -> serve(admitted, exchange, false)));
+            } else {
+                exchange.respond(Responses.refusal(fault));
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 import dev.steppe.access.Principal;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.Content;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
@@ -88,8 +89,10 @@ final class DiskRoutes {
         NodeRow row = NodeRoutes.named(wanted, call.region().feed().state());
         if (row == null) {
             throw new RequestRefused(NOT_FOUND, "Unknown node " + wanted);
-        } else if (!VolumeDirectories.address(row).isEmpty()) {
-            throw new ServedElsewhere(VolumeDirectories.address(row));
+        }
+        Destination agent = call.region().client(row.node());
+        if (agent != null) {
+            throw new ServedElsewhere(agent);
         }
         throw new RequestRefused(UNAVAILABLE, "the node has no client that can be reached");
     }

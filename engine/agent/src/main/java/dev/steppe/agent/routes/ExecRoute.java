@@ -6,6 +6,7 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.Query;
@@ -93,9 +94,9 @@ final class ExecRoute {
                 ofJob.inputs(),
                 ofJob.options(),
                 ofJob.caller());
-        String address = TaskRoutes.remoteAddress(call);
-        if (!address.isEmpty()) {
-            throw new ServedElsewhere(address);
+        Destination client = TaskRoutes.destination(call);
+        if (client != null) {
+            throw new ServedElsewhere(client);
         }
         TaskRoutes.Target target = TaskRoutes.target(call);
         target.runtime()

@@ -106,9 +106,10 @@ final class HealthRoute {
             return CompletableFuture.completedFuture(fault);
         }
         return call.regions()
-                .selfOf(region, status.leaderId())
-                .thenApply(leader -> Objects.requireNonNullElse(
-                        ApiJson.read(leader, AgentSelf.class).stats().raft().writeFault(), ""));
+                .selfOf(region, status.leaderId(), call.caller().secret())
+                .thenApply(
+                        leader -> ApiJson.read(leader, AgentSelf.class).stats().raft())
+                .thenApply(raft -> raft == null ? "" : Objects.requireNonNullElse(raft.writeFault(), ""));
     }
 
     private static String clientFault(RegionAccess access) {

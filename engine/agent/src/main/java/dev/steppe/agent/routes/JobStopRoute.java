@@ -72,7 +72,7 @@ final class JobStopRoute {
     private static CompletionStage<List<Done>> stopElsewhere(Call call, Multiregion multiregion, Command command) {
         CompletionStage<List<Done>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (String name : multiregion.regionNames()) {
-            if (!call.regions().remoteAddress(name).isEmpty()) {
+            if (!call.regions().has(name)) {
                 all = all.thenCombine(stopRemotely(call, name), (done, unused) -> done);
             } else if (!name.equals(call.region().name())) {
                 Region other = call.regions().named(name);
@@ -89,7 +89,7 @@ final class JobStopRoute {
     }
 
     /** Stops the job in a region that another agent serves. */
-    private static CompletionStage<Void> stopRemotely(Call call, String region) {
+    private static CompletionStage<?> stopRemotely(Call call, String region) {
         StringBuilder path = new StringBuilder("/v1/job/" + encoded(call.path("job")) + "?region=" + region);
         for (String name : List.of("namespace", "purge", "eval_priority", "no_shutdown_delay")) {
             if (call.query().has(name)) {
@@ -99,9 +99,15 @@ final class JobStopRoute {
                         .append(encoded(call.query().text(name)));
             }
         }
-        return call.regions().change(region, "DELETE", path.toString()).exceptionally(fault -> {
-            throw new RequestRefused(ERROR, "region " + region + " goes on: " + fault.getMessage());
-        });
+        return call.regions()
+                .call(
+                        call.regions().destination(region),
+                        "DELETE",
+                        path.toString(),
+                        call.caller().secret())
+                .exceptionally(fault -> {
+                    throw new RequestRefused(ERROR, "region " + region + " goes on: " + fault.getMessage());
+                });
     }
 
     private static String encoded(String text) {

@@ -7,6 +7,7 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.Content;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.log.AgentLog;
@@ -14,10 +15,8 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.LogFrame;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
-import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
-import dev.steppe.agent.state.ServerAddresses;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.raft.api.RaftStatus;
@@ -27,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 
 /** The route that follows the log of an agent: this one, or that of a node or of another server. */
 final class MonitorRoute {
@@ -51,33 +51,33 @@ final class MonitorRoute {
                 .needs(Capability.AGENT_READ);
     }
 
-    /** Where the agent of the wanted node or server has its API; empty if that is this one. */
-    static String remoteAddress(Call call) {
+    /** The agent of the wanted node or server; null if that is this one. */
+    static @Nullable Destination destination(Call call) {
         String nodeId = call.query().text("node_id");
         String server = call.query().text("server_id");
         if (!server.isEmpty()) {
             if (!nodeId.isEmpty()) {
                 throw new RequestRefused(BAD_REQUEST, "node_id and server_id name two agents: leave one out");
             }
-            return addressOfServer(call.region(), server);
+            return server(call.region(), server);
         }
         RegionAccess access = call.region().access();
         if (nodeId.isEmpty() || access.client(nodeId) != null) {
-            return "";
+            return null;
         }
         NodeRow node = access.isServer() ? access.view().node(nodeId) : null;
         if (node == null) {
             throw new RequestRefused(NOT_FOUND, "node not found");
         }
-        String address = node.node().attributes().getOrDefault(NodeClient.ADDRESS_ATTRIBUTE, "");
-        if (address.isEmpty()) {
+        Destination agent = call.region().client(node.node());
+        if (agent == null) {
             throw new RequestRefused(NOT_IMPLEMENTED, "the node is simulated: no agent runs there");
         }
-        return address;
+        return agent;
     }
 
     /** {@code wanted} is an id, a name, or {@code leader}. */
-    private static String addressOfServer(Region region, String wanted) {
+    private static @Nullable Destination server(Region region, String wanted) {
         if (!region.access().isServer()) {
             throw new RequestRefused(NOT_IMPLEMENTED, "this agent is a client: ask a server for the log of servers");
         }
@@ -92,14 +92,14 @@ final class MonitorRoute {
                 .orElseThrow(() -> wanted.equals("leader")
                         ? Region.noLeader()
                         : new RequestRefused(NOT_FOUND, "region " + region.name() + " has no server " + wanted));
-        String address = memberId == status.memberId() ? "" : ServerAddresses.of(region, memberId);
-        if (memberId != status.memberId() && address.isEmpty()) {
+        Destination agent = memberId == status.memberId() ? null : region.server(memberId);
+        if (memberId != status.memberId() && agent == null) {
             throw new RequestRefused(
                     UNAVAILABLE,
                     ServerRoutes.nameOf(region, memberId)
                             + " has not announced its HTTP address: start it, or try again");
         }
-        return address;
+        return agent;
     }
 
     private void begin(Call call, Exchange exchange) {

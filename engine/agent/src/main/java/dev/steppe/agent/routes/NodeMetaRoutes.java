@@ -5,6 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.object.ApiNode;
@@ -94,12 +95,12 @@ final class NodeMetaRoutes {
         if (row == null) {
             throw new RequestRefused(ERROR, "Unknown node " + id);
         }
-        String address = row.node().attributes().get(NodeClient.ADDRESS_ATTRIBUTE);
-        if (address == null) {
+        Destination agent = call.region().client(row.node());
+        if (agent == null) {
             throw new RequestRefused(
                     NOT_IMPLEMENTED, "the node is simulated or embedded: no client keeps its metadata");
         }
-        throw new ServedElsewhere(address);
+        throw new ServedElsewhere(agent);
     }
 
     private static ApiNode.Metadata json(NodeMeta meta) {

@@ -3,6 +3,7 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.object.ApiQueue;
@@ -11,7 +12,6 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
-import dev.steppe.agent.state.ServerAddresses;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Evaluation;
@@ -81,9 +81,9 @@ final class QueueRoutes {
         Region region = call.region();
         RaftStatus raft = region.access().status();
         boolean isFollower = raft.leaderId() >= 0 && raft.leaderId() != raft.memberId();
-        String leader = isFollower && !call.query().flag("stale") ? ServerAddresses.of(region, raft.leaderId()) : "";
+        Destination leader = isFollower && !call.query().flag("stale") ? region.server(raft.leaderId()) : null;
         // A leader of an earlier release has no such route, and no reservations either.
-        if (!leader.isEmpty() && region.access().view().follows(ApplyRule.QUEUE_HAS_SETTINGS)) {
+        if (leader != null && region.access().view().follows(ApplyRule.QUEUE_HAS_SETTINGS)) {
             throw new ServedElsewhere(leader);
         }
         return region.access();

@@ -81,7 +81,7 @@ final class ServerMembers {
         Regions regions = call.regions();
         List<CompletableFuture<List<JsonNode>>> parts = new ArrayList<>();
         for (String name : call.query().flag(LOCAL) ? List.of(own.name()) : regions.allNames()) {
-            parts.add(regions.has(name) ? here(regions, regions.named(name)) : elsewhere(regions, name));
+            parts.add(regions.has(name) ? here(call, regions.named(name)) : elsewhere(call, name));
         }
         return all(parts).thenApply(byRegion -> {
             var members = new Member.All(
@@ -93,7 +93,7 @@ final class ServerMembers {
         });
     }
 
-    private CompletableFuture<List<JsonNode>> here(Regions regions, Region region) {
+    private CompletableFuture<List<JsonNode>> here(Call call, Region region) {
         CompletableFuture<Members> ofLeader = region.access().status().leaderId() < 0
                 ? CompletableFuture.completedFuture(NO_LEADER)
                 : region.read(GatewayMessage.DescribeMembers::new, Members.class)
@@ -101,17 +101,19 @@ final class ServerMembers {
                         .completeOnTimeout(NO_LEADER, LEADER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                         .exceptionally(fault -> NO_LEADER);
         return ofLeader.thenCompose(members -> trees(ServerRoutes.servers(region).stream()
-                .map(server -> member(regions, region, Server.of(region, server), members))
+                .map(server -> member(call, region, Server.of(region, server), members))
                 .toList()));
     }
 
-    private CompletableFuture<Member> member(Regions regions, Region region, Server server, Members ofLeader) {
+    private CompletableFuture<Member> member(Call call, Region region, Server server, Members ofLeader) {
         if (server.memberId() == region.access().status().memberId()) {
             return CompletableFuture.completedFuture(own(region, server));
         }
         return isAlive(region, server, ofLeader)
                 .thenCompose(isAlive -> isAlive
-                        ? regions.selfOf(region, server.memberId()).thenApply(self -> withOwnTags(server, self))
+                        ? call.regions()
+                                .selfOf(region, server.memberId(), call.caller().secret())
+                                .thenApply(self -> withOwnTags(server, self))
                         : CompletableFuture.completedFuture(server.write(false)));
     }
 
@@ -134,9 +136,13 @@ final class ServerMembers {
     }
 
     /** As an agent of the region lists them; if it does not answer, those of the configuration. */
-    private CompletableFuture<List<JsonNode>> elsewhere(Regions regions, String name) {
-        return regions.read(name, "/v1/agent/members?" + LOCAL + "=true")
-                .thenCompose(response -> response == null
+    private CompletableFuture<List<JsonNode>> elsewhere(Call call, String name) {
+        Regions regions = call.regions();
+        return regions.read(
+                        regions.destination(name),
+                        "/v1/agent/members?" + LOCAL + "=true",
+                        call.caller().secret())
+                .thenCompose(response -> response.isMissingNode()
                         ? configured(regions, name)
                         : CompletableFuture.completedFuture(of(name, response)))
                 .toCompletableFuture();

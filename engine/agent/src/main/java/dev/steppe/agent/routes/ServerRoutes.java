@@ -122,27 +122,32 @@ final class ServerRoutes {
 
     private AgentSelf self(Call call) {
         Region region = call.region();
-        RaftStatus status = region.access().status();
+        boolean isServer = region.access().isServer();
         RegionAccess.Places places = region.access().places();
         List<NodeClient> clients = region.access().clients();
         var config = new AgentSelf.Config(
                 region.name(),
                 places.datacenter(),
-                places.name().isEmpty() ? "server-" + status.memberId() : places.name(),
+                places.name().isEmpty() ? "server-" + region.access().status().memberId() : places.name(),
                 new AgentSelf.Version(NomadVersion.API_VERSION),
                 /* acl= */ new AgentSelf.Feature(call.rights().status() != Rights.Status.DISABLED),
                 AgentSelf.Ui.NONE,
-                new AgentSelf.Server(true, region.access().planners()),
+                new AgentSelf.Server(isServer, region.access().planners()),
                 /* client= */ new AgentSelf.Feature(!clients.isEmpty()));
+        AgentSelf.ClientStats client = clients.isEmpty()
+                ? null
+                : new AgentSelf.ClientStats(
+                        region.ids().nodeText(clients.get(0).runtime().node().id()));
+        if (!isServer) {
+            return new AgentSelf(config, null, new AgentSelf.Stats(null, client, null));
+        }
+        RaftStatus status = region.access().status();
         var stats = new AgentSelf.Stats(
                 new AgentSelf.ServerStats(
                         "true",
                         Boolean.toString(status.role() == RaftStatus.Role.LEADER),
                         Integer.toString(call.regions().allNames().size())),
-                clients.isEmpty()
-                        ? null
-                        : new AgentSelf.ClientStats(region.ids()
-                                .nodeText(clients.get(0).runtime().node().id())),
+                client,
                 AgentSelf.RaftStats.of(status, health.writeFault(region)));
         return new AgentSelf(config, ServerMembers.own(region), stats);
     }

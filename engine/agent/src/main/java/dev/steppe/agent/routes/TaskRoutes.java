@@ -7,6 +7,7 @@ import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.http.ApiPaths;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
@@ -142,15 +143,15 @@ final class TaskRoutes {
         return new Target(id, client);
     }
 
-    /** Where the client has its API that must answer; empty if that is here, or nowhere. */
-    static String remoteAddress(Call call) {
+    /** The agent of the client that must serve the call; null if that is this one, or there is none. */
+    static @Nullable Destination destination(Call call) {
         AllocationId id = call.region().ids().allocation(call.path("id"));
         Allocation row = id == null ? null : call.region().access().view().allocation(id);
         if (row == null || call.region().access().client(row.nodeId()) != null) {
-            return "";
+            return null;
         }
         NodeRow node = call.region().access().view().node(row.nodeId());
-        return node == null ? "" : node.node().attributes().getOrDefault(NodeClient.ADDRESS_ATTRIBUTE, "");
+        return node == null ? null : call.region().client(node.node());
     }
 
     private void logs(Call call, HttpServer.Exchange exchange) {

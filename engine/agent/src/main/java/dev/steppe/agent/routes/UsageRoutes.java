@@ -5,6 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.api.NodeWriter;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
@@ -83,11 +84,11 @@ final class UsageRoutes {
         if (row == null) {
             throw new RequestRefused(NOT_FOUND, "Unknown node " + call.query().text("node_id"));
         }
-        String address = row.node().attributes().get(NodeClient.ADDRESS_ATTRIBUTE);
-        if (address != null && !row.node().attributes().containsKey(NomadVersion.VERSION_ATTRIBUTE)) {
+        Destination agent = call.region().client(row.node());
+        if (agent != null && !row.node().attributes().containsKey(NomadVersion.VERSION_ATTRIBUTE)) {
             throw new RequestRefused(UNAVAILABLE, "the client of the node is too old to measure that: upgrade it");
-        } else if (address != null) {
-            throw new ServedElsewhere(address);
+        } else if (agent != null) {
+            throw new ServedElsewhere(agent);
         } else if (!NodeWriter.isSimulated(row.node())) {
             throw unreachable();
         }

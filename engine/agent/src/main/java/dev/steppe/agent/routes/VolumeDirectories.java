@@ -1,10 +1,13 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_GATEWAY;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.GATEWAY_TIMEOUT;
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.http.ApiPaths;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiVolume;
 import dev.steppe.agent.routing.Call;
@@ -131,13 +134,17 @@ final class VolumeDirectories {
             return add(own.runtime(), id, name, path);
         }
         String query = "&name=" + encoded(name) + "&path=" + encoded(path);
+        Destination agent = call.region().client(node.node());
+        if (agent == null) {
+            throw new RequestRefused(BAD_REQUEST, "node " + node.node().name() + " has no agent: name another node");
+        }
         return call.regions()
-                .changeAt(address(node), "PUT", remotePath(node, id) + query)
+                .call(agent, "PUT", remotePath(node, id) + query, call.caller().secret())
                 .handle((response, fault) -> {
                     if (fault != null) {
                         throw unreached(node, fault);
                     }
-                    return response == null ? path : response.path("HostPath").asText(path);
+                    return response.path("HostPath").asText(path);
                 });
     }
 
@@ -147,10 +154,12 @@ final class VolumeDirectories {
         if (own != null) {
             return remove(own.runtime(), id);
         }
-        if (address(node).isEmpty()) {
+        Destination agent = call.region().client(node.node());
+        if (agent == null) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletionStage<JsonNode> changed = call.regions().changeAt(address(node), "DELETE", remotePath(node, id));
+        CompletionStage<JsonNode> changed = call.regions()
+                .call(agent, "DELETE", remotePath(node, id), call.caller().secret());
         return changed.handle((response, fault) -> {
             if (fault != null) {
                 throw unreached(node, fault);
@@ -162,6 +171,8 @@ final class VolumeDirectories {
     private static RuntimeException unreached(NodeRow node, Throwable fault) {
         Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
         return cause instanceof RequestRefused refused
+                        && refused.status() != BAD_GATEWAY
+                        && refused.status() != GATEWAY_TIMEOUT
                 ? refused
                 : new RequestRefused(
                         BAD_REQUEST,

@@ -2,7 +2,6 @@ package dev.steppe.agent.routing;
 
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
-import dev.steppe.agent.http.HttpForwarder;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Response;
@@ -23,12 +22,10 @@ import org.jspecify.annotations.Nullable;
  * it still holds. Any thread.
  */
 public final class ReadDispatcher {
-    private final HttpForwarder forwarder;
     private final BiConsumer<List<Exchange>, Runnable> workers;
 
     /** {@code workers} run what answers these exchanges, or refuse them if there is too much to do. */
-    public ReadDispatcher(HttpForwarder forwarder, BiConsumer<List<Exchange>, Runnable> workers) {
-        this.forwarder = forwarder;
+    public ReadDispatcher(BiConsumer<List<Exchange>, Runnable> workers) {
         this.workers = workers;
     }
 
@@ -179,10 +176,10 @@ public final class ReadDispatcher {
             exchange.respond(response);
             return;
         }
-        forwarder
-                .read(remote.address(), remote.path())
+        call.regions()
+                .read(remote.agent(), remote.path(), call.caller().secret())
                 .thenAccept(value -> workers.accept(List.of(exchange), () -> {
-                    Found whole = value == null ? found : found.with(remote.name(), value);
+                    Found whole = value.isMissingNode() ? found : found.with(remote.name(), value);
                     exchange.respond(Responses.found(whole, call.query(), hasLeader));
                 }));
     }

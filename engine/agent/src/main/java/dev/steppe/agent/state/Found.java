@@ -5,6 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.model.job.JobKey;
@@ -31,8 +32,8 @@ public record Found(
     /** A result; {@code nextToken} is where the next page of a list begins, empty if there is none. */
     public record Body(Object json, String nextToken) {}
 
-    /** The field {@code name} of the result stands at {@code path} of the agent at {@code address}. */
-    public record Remote(String name, String address, String path) {}
+    /** The field {@code name} of the result stands at {@code path} of another agent. */
+    public record Remote(String name, Destination agent, String path) {}
 
     private Found(int status, long index, Interest interest, Supplier<Body> body) {
         this(status, index, interest, body, null);

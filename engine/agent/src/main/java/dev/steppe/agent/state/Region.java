@@ -3,6 +3,7 @@ package dev.steppe.agent.state;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
+import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.command.Command;
@@ -15,6 +16,7 @@ import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.state.StateView;
@@ -43,6 +45,7 @@ public record Region(
         BlockingQueries blockingQueries,
         ResponseCache responseCache,
         Executor workers) {
+    private static final String NO_LEADER = "No cluster leader";
 
     /**
      * A request was carried out.
@@ -82,6 +85,27 @@ public record Region(
 
     public PublicIds ids() {
         return feed.state().rows().ids();
+    }
+
+    /** The agent of a server of this region; null if it has not announced its address. */
+    public @Nullable Destination server(int memberId) {
+        String address = ServerAddresses.of(this, memberId);
+        return address.isEmpty() ? null : Destination.server(name(), memberId, address);
+    }
+
+    /** The agent of a node's client; null if the node is simulated or embedded. */
+    public @Nullable Destination client(Node node) {
+        String address = node.attributes().getOrDefault(NodeClient.ADDRESS_ATTRIBUTE, "");
+        if (address.isEmpty()) {
+            return null;
+        }
+        long clientId;
+        try {
+            clientId = Long.parseLong(node.attributes().get(Node.CLIENT_ATTRIBUTE));
+        } catch (NumberFormatException unknown) {
+            clientId = Destination.ANY_CLIENT;
+        }
+        return Destination.node(name(), ids().nodeText(node.id()), clientId, address);
     }
 
     public CompletionStage<Done> propose(Command command) {
@@ -226,6 +250,10 @@ public record Region(
     }
 
     public static RequestRefused noLeader() {
-        return new RequestRefused(ERROR, "No cluster leader");
+        return new RequestRefused(ERROR, NO_LEADER);
+    }
+
+    public static boolean isNoLeader(Throwable fault) {
+        return fault instanceof RequestRefused refused && refused.message().equals(NO_LEADER);
     }
 }

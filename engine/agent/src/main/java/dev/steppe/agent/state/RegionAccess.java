@@ -1,5 +1,8 @@
 package dev.steppe.agent.state;
 
+import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
+
+import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -16,6 +19,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +86,12 @@ public interface RegionAccess {
     /** Whether a server runs here; otherwise only the requests to this machine's own client are answered. */
     default boolean isServer() {
         return true;
+    }
+
+    /** Where a client's agent forwards requests: the HTTP addresses of the region's servers. */
+    default CompletionStage<List<String>> findServers() {
+        return CompletableFuture.failedFuture(
+                new RequestRefused(NOT_IMPLEMENTED, "this agent knows no server: send the request to one"));
     }
 
     /** Whether requests are taken: a server knows who leads, a client is known to the servers. */

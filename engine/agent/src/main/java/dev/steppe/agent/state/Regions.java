@@ -1,13 +1,20 @@
 package dev.steppe.agent.state;
 
 import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.OK;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.steppe.agent.http.HttpForwarder;
+import dev.steppe.agent.http.Content;
+import dev.steppe.agent.http.Destination;
+import dev.steppe.agent.http.Forwarder;
+import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.state.RegionAccess.OtherRegion;
+import dev.steppe.jobspec.Jackson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -16,30 +23,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The regions that the API reaches, by name. Immutable. */
+/** The regions that the API reaches, by name, and the agents that serve them. Any thread. */
 public final class Regions {
     /** The region that clients name if their user named none. */
     public static final String DEFAULT_NAME = "global";
 
+    /** A detail that another agent adds to a response may delay it by this much. */
+    private static final long READ_MAX_MS = 2_000;
+
     private final Map<String, Region> byName;
-    private final Map<String, OtherRegion> remote;
-    private final HttpForwarder forwarder;
+    private final Forwarder forwarder;
     private final boolean isSecured;
 
     /** {@code isSecured}: whether all agents are reached with TLS. */
-    public Regions(List<Region> regions, HttpForwarder forwarder, boolean isSecured) {
+    public Regions(List<Region> regions, Forwarder forwarder, boolean isSecured) {
         this.forwarder = forwarder;
         this.isSecured = isSecured;
         TreeMap<String, Region> named = new TreeMap<>();
-        TreeMap<String, OtherRegion> others = new TreeMap<>();
-        regions.forEach(region -> {
-            named.put(region.name(), region);
-            others.putAll(region.access().places().regions());
-        });
+        regions.forEach(region -> named.put(region.name(), region));
         byName = Collections.unmodifiableMap(named);
-        remote = Collections.unmodifiableMap(others);
     }
 
     public boolean isSecured() {
@@ -51,66 +56,97 @@ public final class Regions {
         return List.copyOf(byName.keySet());
     }
 
-    /** These and the ones to which requests are passed on, in alphabetical order. */
+    /** These and the regions to which requests are forwarded, in alphabetical order. */
     public List<String> allNames() {
         TreeSet<String> all = new TreeSet<>(byName.keySet());
-        all.addAll(remote.keySet());
+        byName.values()
+                .forEach(region -> all.addAll(region.access().places().regions().keySet()));
         return List.copyOf(all);
     }
 
-    /** Where requests for the region {@code name} are passed on to; empty if it is of this process, or unknown. */
-    public String remoteAddress(String name) {
-        OtherRegion other = has(name) ? null : remote.get(name);
-        return other == null ? "" : other.http();
-    }
-
-    /** Addresses of the servers of a region for which {@link #remoteAddress} names an agent, by id. */
-    public SortedMap<Integer, String> remoteServers(String name) {
-        OtherRegion other = remote.get(name);
-        return other == null ? Collections.emptySortedMap() : other.servers();
-    }
-
-    /** Reads an object from such a region; null if its agent does not answer soon. */
-    public CompletionStage<@Nullable JsonNode> read(String name, String path) {
-        return forwarder.read(remoteAddress(name), path);
-    }
-
-    /** What a server of {@code region} shows at {@code /v1/agent/self}; a missing node if it does not answer soon. */
-    public CompletionStage<JsonNode> selfOf(Region region, int memberId) {
-        String address = ServerAddresses.of(region, memberId);
-        return address.isEmpty()
-                ? CompletableFuture.completedFuture(MissingNode.getInstance())
-                : forwarder
-                        .read(address, "/v1/agent/self")
-                        .thenApply(self -> self == null ? MissingNode.getInstance() : self);
-    }
-
+    /** Whether the region is of this process. */
     public boolean has(String name) {
         return byName.containsKey(name);
     }
 
-    /** Sends a change without a body to a region for which {@link #remoteAddress} names an agent. */
-    public CompletionStage<Void> change(String name, String method, String path) {
-        return forwarder.change(remoteAddress(name), method, path).thenAccept(unused -> {});
-    }
-
-    /** Sends a change without a body to the agent at {@code address}; null if its response is no JSON. */
-    public CompletionStage<@Nullable JsonNode> changeAt(String address, String method, String path) {
-        return forwarder.change(address, method, path);
-    }
-
     /**
-     * The region called {@code name}. The request is passed on if another agent serves that region, and refused if none
+     * The region called {@code name}. The request is forwarded if other agents serve that region, and refused if none
      * is known.
      */
     public Region named(String name) {
         Region region = byName.get(name);
-        if (region == null && !remoteAddress(name).isEmpty()) {
-            throw new ServedElsewhere(remoteAddress(name));
-        }
         if (region == null) {
-            throw new RequestRefused(ERROR, "No path to region");
+            throw other(name) == null ? noPath() : new ServedElsewhere(destination(name));
         }
         return region;
+    }
+
+    /** The servers of a region of other processes, as they are known now. */
+    public Destination destination(String name) {
+        OtherRegion other = other(name);
+        return Destination.region(
+                name,
+                other == null || other.httpAddresses().isEmpty()
+                        ? CompletableFuture.failedFuture(noPath())
+                        : CompletableFuture.completedFuture(other.httpAddresses()));
+    }
+
+    /** Where the servers of such a region have their logs, by id. */
+    public SortedMap<Integer, String> remoteServers(String name) {
+        OtherRegion other = other(name);
+        return other == null ? Collections.emptySortedMap() : other.servers();
+    }
+
+    private static RequestRefused noPath() {
+        return new RequestRefused(ERROR, "No path to region");
+    }
+
+    private @Nullable OtherRegion other(String name) {
+        for (Region region : byName.values()) {
+            OtherRegion other = region.access().places().regions().get(name);
+            if (other != null) {
+                return other;
+            }
+        }
+        return null;
+    }
+
+    /** See {@link Forwarder#send}. This agent shows its own certificate, so it must have authorized the request. */
+    public CompletionStage<Response> send(
+            Destination destination, String method, String uri, String secret, Content body) {
+        return forwarder.send(destination, method, uri, secret, body);
+    }
+
+    /** The same without a body; fails with {@link RequestRefused} unless the status is 200. */
+    public CompletionStage<JsonNode> call(Destination destination, String method, String uri, String secret) {
+        return send(destination, method, uri, secret, Content.NONE).thenApply(Regions::json);
+    }
+
+    /** Reads an object; a missing node if it is refused, or does not arrive soon. */
+    public CompletionStage<JsonNode> read(Destination destination, String uri, String secret) {
+        return call(destination, "GET", uri, secret)
+                .exceptionally(fault -> MissingNode.getInstance())
+                .toCompletableFuture()
+                .completeOnTimeout(MissingNode.getInstance(), READ_MAX_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** What a server of {@code region} shows at {@code /v1/agent/self}; see {@link #read}. */
+    public CompletionStage<JsonNode> selfOf(Region region, int memberId, String secret) {
+        Destination server = region.server(memberId);
+        return server == null
+                ? CompletableFuture.completedFuture(MissingNode.getInstance())
+                : read(server, "/v1/agent/self", secret);
+    }
+
+    private static JsonNode json(Response response) {
+        byte[] body = response.body().bytes();
+        if (response.status() != OK) {
+            throw new RequestRefused(response.status(), new String(body, StandardCharsets.UTF_8));
+        }
+        try {
+            return Jackson.MAPPER.readTree(body);
+        } catch (IOException noJson) {
+            return MissingNode.getInstance();
+        }
     }
 }

@@ -66,7 +66,12 @@ final class VertxHttpServerTest {
 
     private void handle(Request request, Exchange exchange) {
         if (request.query().equals("forward") && !request.isForwarded()) {
-            new HttpForwarder(loops, null).forward("127.0.0.1:" + port, request, exchange);
+            Forwarder.start(loops, null)
+                    .forward(
+                            Destination.server("east", 1, "127.0.0.1:" + port),
+                            request,
+                            new Forwarder.Terms(0, Forwarder.Effect.NONE),
+                            exchange);
             return;
         }
         switch (request.path()) {

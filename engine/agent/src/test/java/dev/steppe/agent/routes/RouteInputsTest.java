@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.http.Content;
-import dev.steppe.agent.http.HttpForwarder;
+import dev.steppe.agent.http.Forwarder;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.VertxHttpServer;
@@ -61,7 +61,7 @@ final class RouteInputsTest {
         Vertx loops = VertxHttpServer.loops();
         FeedExecutor executor = new FeedExecutor();
         try {
-            Regions none = new Regions(List.of(), new HttpForwarder(loops, null), false);
+            Regions none = new Regions(List.of(), Forwarder.start(loops, null), false);
             table = ApiRoutes.table(none, Map.of(), executor, executor, () -> 0, ApiOptions.DEFAULT);
         } finally {
             executor.shutdownNow();

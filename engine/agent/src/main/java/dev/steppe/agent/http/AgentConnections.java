@@ -1,0 +1,122 @@
+package dev.steppe.agent.http;
+
+import dev.steppe.base.OperatingFault;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.http.WebSocket;
+import io.vertx.core.http.WebSocketClient;
+import io.vertx.core.http.WebSocketClientOptions;
+import io.vertx.core.http.WebSocketConnectOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connections to other agents. With TLS, no byte of a request is sent before the peer has shown the expected
+ * certificate; without TLS, only this machine is reached. Any thread.
+ */
+final class AgentConnections {
+    static final String WRONG_CERTIFICATE = "it has no certificate of a member that may answer this request";
+
+    private static final int CONNECT_MAX_MS = 10_000;
+    /** To one address. More than the forwarder admits for it, so that no request waits for a connection. */
+    private static final int CONNECTIONS_MAX = 2 * (Forwarder.BRIEF_MAX + Forwarder.LASTING_MAX);
+
+    private static final int PORT_MAX = 65_535;
+
+    private final Vertx loops;
+    private final @Nullable HttpTls tls;
+    private final HttpClientAgent certified;
+    private final HttpClientAgent keyless;
+    private final WebSocketClient sockets;
+
+    /**
+     * The other end of a connection.
+     *
+     * @param address {@code HOST:PORT}
+     * @param isKeyless whether this agent withholds its own certificate
+     */
+    record Peer(String address, Destination.Identity identity, boolean isKeyless) {}
+
+    AgentConnections(Vertx loops, @Nullable HttpTls tls) {
+        this.loops = loops;
+        this.tls = tls;
+        certified = client(loops, tls, false);
+        keyless = tls == null ? certified : client(loops, tls, true);
+        sockets = loops.createWebSocketClient(new WebSocketClientOptions()
+                .setSsl(tls != null)
+                .setVerifyHost(false)
+                .setConnectTimeout(CONNECT_MAX_MS)
+                .setMaxConnections(CONNECTIONS_MAX));
+    }
+
+    private static HttpClientAgent client(Vertx loops, @Nullable HttpTls tls, boolean isKeyless) {
+        HttpClientOptions options = new HttpClientOptions().setConnectTimeout(CONNECT_MAX_MS);
+        if (tls != null) {
+            tls.secure(options, isKeyless);
+        }
+        return loops.createHttpClient(options, new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX));
+    }
+
+    /** New connections use the files as they are now; open ones go on. Blocks. */
+    void renew() throws OperatingFault {
+        if (tls != null) {
+            HttpTls.await(certified.updateSSLOptions(tls.ofClient(false), true));
+            HttpTls.await(keyless.updateSSLOptions(tls.ofClient(true), true));
+        }
+    }
+
+    /** A request of which nothing has been sent yet. */
+    Future<HttpClientRequest> open(Peer peer, HttpMethod method, String uri, MultiMap headers) {
+        RequestOptions options =
+                new RequestOptions().setMethod(method).setURI(uri).setHeaders(headers);
+        return locate(peer, options)
+                .compose(located -> (peer.isKeyless() ? keyless : certified).request(options))
+                .compose(request -> {
+                    if (tls == null || HttpTls.shows(request.connection(), peer.identity())) {
+                        return Future.succeededFuture(request);
+                    }
+                    request.exceptionHandler(closed -> {}).connection().close();
+                    request.reset();
+                    return Future.failedFuture(WRONG_CERTIFICATE);
+                });
+    }
+
+    /** The headers of a WebSocket leave as soon as it is connected, so the TLS handshake checks the identity. */
+    Future<WebSocket> openSocket(Peer peer, String uri, MultiMap headers) {
+        WebSocketConnectOptions options = new WebSocketConnectOptions()
+                .setURI(uri)
+                .setHeaders(headers)
+                .setAllowOriginHeader(false); // Agents refuse what comes from a web page.
+        HttpTls secured = tls;
+        Future<?> prepared = secured == null
+                ? Future.succeededFuture()
+                : loops.executeBlocking(
+                        () -> options.setSslOptions(secured.expecting(peer.identity(), peer.isKeyless(), loops)));
+        return prepared.compose(unused -> locate(peer, options)).compose(located -> sockets.connect(options));
+    }
+
+    /** Clients name their addresses themselves: one must not lead a server to a stranger. */
+    private Future<?> locate(Peer peer, RequestOptions options) {
+        String address = peer.address();
+        int colon = address.lastIndexOf(':');
+        int port;
+        try {
+            port = Integer.parseInt(address.substring(colon + 1));
+        } catch (NumberFormatException malformed) {
+            port = 0;
+        }
+        if (colon < 1 || port < 1 || port > PORT_MAX) {
+            return Future.failedFuture("that is no address of the form HOST:PORT");
+        } else if (tls == null && !LoopbackGuard.isLoopback(address)) {
+            return Future.failedFuture("without TLS, agents are on this machine");
+        }
+        return Future.succeededFuture(
+                options.setHost(address.substring(0, colon)).setPort(port));
+    }
+}
