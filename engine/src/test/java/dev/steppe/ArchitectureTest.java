@@ -59,7 +59,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
                 queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
                 region.spi       | API           | model.job model.rollout
-                region           | DETERMINISTIC | codec command deadline model.config model.job model.rollout region.spi state
+                region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue region.spi state
                 server.planning  | IO            | applier model.job raft.node.flight
                 leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue planner queue raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
                 multiregion      | DETERMINISTIC | model.* deadline region.spi

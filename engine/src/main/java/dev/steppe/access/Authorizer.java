@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Role;
 import dev.steppe.fsm.CommandTable;
 import dev.steppe.fsm.CommandType;
+import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.keyvalue.AclTables;
@@ -25,14 +26,23 @@ public final class Authorizer {
 
     /** Why {@code principal} may not send {@code request}; null if it may. */
     public @Nullable Refusal authorize(Principal principal, Ask request, StateView view) {
+        Refusal refusal = authorizeHere(principal, request, view);
+        boolean needsGlobalToken = refusal == null
+                && principal.kind() == Principal.Kind.TOKEN
+                && !TokenRules.isGlobal(principal.rights())
+                && OtherRegions.areAffectedBy(request, view);
+        return needsGlobalToken ? Refusal.of(RefusalCode.GLOBAL_TOKEN_REQUIRED) : refusal;
+    }
+
+    private @Nullable Refusal authorizeHere(Principal principal, Ask request, StateView view) {
         if (request instanceof GatewayMessage.Propose propose) {
             return authorize(principal, propose.command(), view);
         }
         RequestTable.Row<?> row = RequestTable.of(request.getClass());
         if (row != null && principal.kind() == Principal.Kind.TOKEN) {
-            // A local management token, too, may not submit a job of several regions.
+            // No token speaks for another one.
             boolean isAllowed = row.isGranted(request, principal.rights(), view)
-                    || (principal.has(row.role()) && !(request instanceof GatewayMessage.Submit));
+                    || (principal.has(row.role()) && !(request instanceof GatewayMessage.WithToken));
             return isAllowed ? null : forbidden(principal, request);
         }
         if (row != null && isUnrestricted(principal, row.role(), view)) {

@@ -5,10 +5,8 @@ import dev.steppe.fsm.CommandType.Grant;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Ask;
-import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.refusal.Refusal;
-import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,12 +51,20 @@ final class RequestTable {
             ofNode(GatewayMessage.ReadVariables.class, (read, scope) -> scope.checkSecrets(read.allocation())),
             row(GatewayMessage.Submit.class, Role.JOB_OWNER)
                     .grantedBy((submit, rights, view) -> TokenRules.maySubmit(rights, submit.job())),
-            row(GatewayMessage.SubmitRollout.class, Role.JOB_OWNER),
-            row(GatewayMessage.CommandRollout.class, Role.JOB_OWNER),
+            row(GatewayMessage.SubmitRollout.class, Role.JOB_OWNER)
+                    .grantedBy((submit, rights, view) -> TokenRules.mayRollOut(rights, submit.job(), view)),
+            row(GatewayMessage.CommandRollout.class, Role.JOB_OWNER)
+                    .grantedBy((command, rights, view) -> rights.allows(
+                            TokenRules.capabilityOf(command.verb()),
+                            command.job().namespace())),
+            row(GatewayMessage.StopEverywhere.class, Role.JOB_OWNER)
+                    .grantedBy((request, rights, view) -> rights.allows(
+                            TokenRules.capabilityOf(request.stop()),
+                            request.stop().job().namespace())),
+            row(GatewayMessage.WithToken.class, Role.OPERATOR),
             row(GatewayMessage.Steer.class, Role.JOB_OWNER)
                     .grantedBy((steer, rights, view) -> rights.allows(
-                            steer.verb() == RolloutVerb.FAIL ? Capability.FAIL_DEPLOYMENT : Capability.SUBMIT_JOB,
-                            steer.job().namespace())),
+                            TokenRules.capabilityOf(steer.verb()), steer.job().namespace())),
             row(GatewayMessage.Relayed.class, Role.OPERATOR),
             row(GatewayMessage.Read.class, Role.OPERATOR),
             row(GatewayMessage.Collect.class, Role.OPERATOR),

@@ -391,14 +391,24 @@ public final class CommandFormats {
     public static final CommandFormat<Command.DeclareNamespaces> DECLARE_NAMESPACES =
             rare(38, Command.DeclareNamespaces.class, (command, out) -> {}, in -> new Command.DeclareNamespaces());
 
-    public static final CommandFormat<DeregisterJob> DEREGISTER_JOB = rare(
-            32,
-            DeregisterJob.class,
+    private static final ValueCodec<DeregisterJob> DEREGISTRATION = ValueCodec.of(
             (command, out) -> {
                 BasicCodecs.JOB_KEY.put(command.job(), out);
                 out.flag(command.purge()).var(command.evalPriority()).flag(command.noShutdownDelay());
             },
             in -> new DeregisterJob(BasicCodecs.JOB_KEY.take(in), in.flag(), in.number(), in.flag()));
+
+    public static final CommandFormat<DeregisterJob> DEREGISTER_JOB =
+            rare(32, DeregisterJob.class, DEREGISTRATION::put, DEREGISTRATION::take);
+
+    public static final CommandFormat<Command.StopGlobally> STOP_GLOBALLY = rare(
+            50,
+            Command.StopGlobally.class,
+            (command, out) -> {
+                DEREGISTRATION.put(command.stop(), out);
+                out.var(command.version()).var(command.timeMs()).text(command.fromRegion());
+            },
+            in -> new Command.StopGlobally(DEREGISTRATION.take(in), in.var(), in.var(), in.text()));
 
     private static final ValueCodec<DispatchWithPriority> PRIORITIZED_DISPATCH = ValueCodec.of(
             (command, out) -> {

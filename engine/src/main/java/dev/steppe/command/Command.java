@@ -98,11 +98,23 @@ public sealed interface Command {
      * @param evalPriority of the evaluation; 0 = the job's
      * @param noShutdownDelay whether the clients stop its tasks without their shutdown delays
      */
-    record DeregisterJob(JobKey job, boolean purge, int evalPriority, boolean noShutdownDelay) implements OfClient {
+    record DeregisterJob(JobKey job, boolean purge, int evalPriority, boolean noShutdownDelay)
+            implements OfClient, Combinable {
         /** Refuses null. */
         public DeregisterJob {
             Required.value("DeregisterJob.job", job);
         }
+    }
+
+    /**
+     * Stops a job of several regions for another region, unless it has a version that was submitted after the stop.
+     *
+     * @param version the highest version that the requesting region knew, or {@link #ANY_VERSION}
+     * @param timeMs wall clock of the stop; not before the submission of any version that the region knew
+     */
+    record StopGlobally(DeregisterJob stop, long version, long timeMs, String fromRegion) implements Command {
+        /** The requesting region did not have the job. */
+        public static final long ANY_VERSION = Long.MAX_VALUE;
     }
 
     /** Creates evaluations for tasks of the leader. Jobs that do not exist are skipped. */
@@ -575,7 +587,7 @@ public sealed interface Command {
     }
 
     /** Like {@link SubmitWithSource}, for the version of a job of several regions. */
-    record StageWithSource(StageJob stage, Opaque source) implements Command {
+    record StageWithSource(StageJob stage, Opaque source) implements Combinable {
         /** Refuses null. */
         public StageWithSource {
             Required.value("StageWithSource.stage", stage);

@@ -117,6 +117,9 @@ public final class CommandTable {
             row(CommandFormats.MOVE_ROLLOUT, Role.REGION)
                     .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategyVerb)
                     .appliedBy(RolloutCommands::move),
+            row(CommandFormats.STOP_GLOBALLY, Role.REGION)
+                    .since(ApplyRule.STOPS_GLOBALLY, "stop a job for another region")
+                    .appliedBy(GlobalStopCommands::stop),
             row(CommandFormats.REFRESH_STALL, Role.LEADER).appliedBy(RolloutCommands::refreshStall),
             // Nodes
             row(CommandFormats.REGISTER_NODES, Role.NODE)

@@ -8,11 +8,14 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
 import java.util.Objects;
@@ -24,12 +27,69 @@ public final class TokenRules {
 
     /** Whether the rights cover the job's namespace and volumes; a job of several regions needs a global token. */
     public static boolean maySubmit(Rights rights, Job job) {
-        AclToken token = rights.token();
-        boolean isGlobal = rights.status() == Rights.Status.DISABLED
-                || (token != null && token.spec().isGlobal());
         return rights.allows(Capability.REGISTER_JOB, job.key().namespace())
                 && mayMount(rights, job)
-                && (isGlobal || job.multiregion() == null);
+                && (job.multiregion() == null || isGlobal(rights));
+    }
+
+    /** Whether the rights are those of a global token, or ACLs are off. */
+    public static boolean isGlobal(Rights rights) {
+        AclToken token = rights.token();
+        return rights.status() == Rights.Status.DISABLED
+                || (token != null && token.spec().isGlobal());
+    }
+
+    /**
+     * Whether the rights cover a rollout of {@code job}, a submission or a region's copy. The right to revert suffices
+     * if the region keeps a version of the same submission.
+     */
+    public static boolean mayRollOut(Rights rights, Job job, StateView view) {
+        if (maySubmit(rights, job)) {
+            return true;
+        }
+        Job submission = Objects.requireNonNullElse(Interpolation.submissionOf(job), job);
+        return isGlobal(rights)
+                && rights.allows(Capability.REVERT_JOB, job.key().namespace())
+                && mayMount(rights, job)
+                && view.jobVersions(job.key()).stream()
+                        .anyMatch(kept -> isSameButForStrategy(Interpolation.submissionOf(kept.spec()), submission));
+    }
+
+    /** The defaults of the strategy may have changed since the kept version was submitted. */
+    private static boolean isSameButForStrategy(@Nullable Job kept, Job job) {
+        Multiregion before = kept == null ? null : kept.multiregion();
+        Multiregion now = job.multiregion();
+        return before != null
+                && now != null
+                && job.withMultiregion(new Multiregion(before.strategy(), now.regions()))
+                        .equals(kept);
+    }
+
+    /** What an operator needs to request {@code verb} of a region. */
+    public static Capability capabilityOf(RolloutVerb verb) {
+        return switch (verb) {
+            case HOLD, RESUME -> Capability.PAUSE_DEPLOYMENT;
+            case COMPLETE, UNBLOCK -> Capability.UNBLOCK_DEPLOYMENT;
+            case FAIL -> Capability.FAIL_DEPLOYMENT;
+            case CANCEL, UNSTAGE -> Capability.CANCEL_DEPLOYMENT;
+            case RUN, PREPARE, COMMIT, DROP -> Capability.SUBMIT_JOB;
+        };
+    }
+
+    /** What an operator needs for a command to the rollout watcher, which may know more verbs than these. */
+    public static Capability capabilityOf(String verb) {
+        return switch (verb) {
+            case "status" -> Capability.READ_JOB;
+            case "hold", "resume" -> Capability.PAUSE_DEPLOYMENT;
+            case "release" -> Capability.UNBLOCK_DEPLOYMENT;
+            case "abort" -> Capability.FAIL_DEPLOYMENT;
+            default -> Capability.SUBMIT_JOB;
+        };
+    }
+
+    /** What a stop needs. */
+    public static Capability capabilityOf(Command.DeregisterJob stop) {
+        return stop.purge() ? Capability.PURGE_JOB : Capability.DEREGISTER_JOB;
     }
 
     private static boolean mayMount(Rights rights, Job job) {

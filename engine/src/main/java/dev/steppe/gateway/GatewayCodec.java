@@ -87,6 +87,8 @@ public final class GatewayCodec {
     private static final int COMMAND_ROLLOUT = 46;
     private static final int SUBMIT_WITH_SOURCE = 55;
     private static final int SUBMIT_ROLLOUT_WITH_SOURCE = 56;
+    private static final int STOP_EVERYWHERE = 80;
+    private static final int WITH_TOKEN = 81;
     private static final int ACCEPTED = 11;
     private static final int REFUSED = 12;
     private static final int BUSY = 13;
@@ -218,6 +220,12 @@ public final class GatewayCodec {
             writer.u8(COMMAND_ROLLOUT).i64(command.requestId());
             writer.text(command.job().namespace()).text(command.job().id()).text(command.verb());
             RolloutCodecs.ARGUMENTS.put(command.arguments(), writer);
+        } else if (request instanceof GatewayMessage.StopEverywhere stop) {
+            writer.u8(STOP_EVERYWHERE).i64(stop.requestId()).i64(stop.timeMs());
+            writer.nested(commands.encode(stop.stop(), buffer, writer.offset() + Integer.BYTES));
+        } else if (request instanceof GatewayMessage.WithToken withToken) {
+            writer.u8(WITH_TOKEN).i64(withToken.requestId()).text(withToken.tokenHash());
+            encodeRequest(withToken.request(), buffer);
         } else if (request instanceof Steer steer) {
             writer.u8(STEER).i64(steer.requestId());
             writer.text(steer.job().namespace()).text(steer.job().id()).word(steer.verb());
@@ -385,6 +393,8 @@ public final class GatewayCodec {
                         new JobKey(reader.text(), reader.text()),
                         reader.text(),
                         RolloutCodecs.ARGUMENTS.take(reader));
+            case STOP_EVERYWHERE -> stopEverywhere(requestId, buffer);
+            case WITH_TOKEN -> withToken(requestId, buffer);
             case BEAT -> new Beat(requestId, reader.texts());
             case SYNC -> new Sync(requestId, reader.texts());
             case RENEW -> new Renew(requestId, reader.texts());
@@ -420,6 +430,26 @@ public final class GatewayCodec {
         }
         isRelayed = true;
         return reader.u8();
+    }
+
+    private Ask stopEverywhere(long requestId, DirectBuffer buffer) throws MalformedBytes {
+        long timeMs = reader.i64();
+        if (command(buffer) instanceof Command.DeregisterJob stop) {
+            return new GatewayMessage.StopEverywhere(requestId, stop, timeMs);
+        }
+        throw new MalformedBytes("a stop in all regions contains another command");
+    }
+
+    /** The kind is checked first, so that requests never nest deeper. */
+    private Ask withToken(long requestId, DirectBuffer buffer) throws MalformedBytes {
+        String tokenHash = reader.text();
+        int kind = reader.u8();
+        if (kind != WITH_TOKEN
+                && reader.i64() == requestId
+                && decodeRequest(kind, requestId, buffer) instanceof GatewayMessage.Federated request) {
+            return new GatewayMessage.WithToken(tokenHash, request);
+        }
+        throw new MalformedBytes("a token comes with a request that takes none");
     }
 
     private Command command(DirectBuffer buffer) throws MalformedBytes {

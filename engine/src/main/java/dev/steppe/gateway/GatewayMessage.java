@@ -4,6 +4,8 @@ import dev.steppe.base.Api;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.command.Command;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -29,6 +31,9 @@ public sealed interface GatewayMessage {
     /** A request that only a server of the same region may send; a client is refused. */
     sealed interface OfServer extends Ask {}
 
+    /** A request that may have to be passed on to other regions, with the token of its sender. */
+    sealed interface Federated extends Ask {}
+
     /** A server's response. */
     sealed interface Answer extends GatewayMessage {}
 
@@ -52,7 +57,7 @@ public sealed interface GatewayMessage {
      * @param source the encoded file of the job, stored in the job's entry if that has room for it; empty = none. Only
      *     for a region whose commands commit together: older servers cannot decode it
      */
-    record Submit(long requestId, Job job, long checkIndex, long submitTimeMs, Opaque source) implements Ask {
+    record Submit(long requestId, Job job, long checkIndex, long submitTimeMs, Opaque source) implements Federated {
         /** Refuses null. */
         public Submit {
             Required.value("Submit.job", job);
@@ -90,7 +95,7 @@ public sealed interface GatewayMessage {
             boolean isForced,
             long submitTimeMs,
             Opaque source)
-            implements Ask {
+            implements Federated {
         /** Takes an ordered copy. */
         public SubmitRollout {
             Required.value("SubmitRollout.job", job);
@@ -113,12 +118,55 @@ public sealed interface GatewayMessage {
      *     watcher knows
      * @param arguments {@code region} names a single one
      */
-    record CommandRollout(long requestId, JobKey job, String verb, SortedMap<String, String> arguments) implements Ask {
+    record CommandRollout(long requestId, JobKey job, String verb, SortedMap<String, String> arguments)
+            implements Federated {
         /** Takes an ordered copy. */
         public CommandRollout {
             Required.value("CommandRollout.job", job);
             Required.value("CommandRollout.verb", verb);
             arguments = Required.map("CommandRollout.arguments", arguments);
+        }
+    }
+
+    /**
+     * Stops a job here, and records that every other region is to stop it. Answered {@link Accepted} when that is
+     * committed. Only for a region at level 2.
+     *
+     * @param timeMs wall clock; a version that is submitted later is not stopped
+     */
+    record StopEverywhere(long requestId, Command.DeregisterJob stop, long timeMs) implements Federated {
+        /** Refuses null. */
+        public StopEverywhere {
+            Required.value("StopEverywhere.stop", stop);
+        }
+    }
+
+    /**
+     * A request that a server sends for the holder of a token. The leader checks the token, and so does every other
+     * region that the request reaches. Only for a region at level 2.
+     *
+     * @param tokenHash of the token's secret; empty for the anonymous token
+     */
+    record WithToken(String tokenHash, Federated request) implements Ask {
+        /** Refuses null. */
+        public WithToken {
+            Required.value("WithToken.tokenHash", tokenHash);
+            Required.value("WithToken.request", request);
+        }
+
+        /** The request of a sender with {@code rights}; as it is if ACLs are off, or it stays in this region. */
+        public static Ask of(Rights rights, Ask request) {
+            AclToken token = rights.token();
+            boolean isOfOneRegion =
+                    request instanceof Submit submit && submit.job().multiregion() == null;
+            return rights.status() != Rights.Status.DISABLED && !isOfOneRegion && request instanceof Federated federated
+                    ? new WithToken(token == null ? "" : token.secretHash(), federated)
+                    : request;
+        }
+
+        @Override
+        public long requestId() {
+            return request.requestId();
         }
     }
 

@@ -66,6 +66,8 @@ public final class Tables {
             SERVER_ADDRESSES,
             NON_VOTERS,
             TASK_STATES,
+            RolloutGrant.TABLE,
+            StopIntent.TABLE,
             AclTables.POLICIES,
             AclTables.ROLES,
             AclTables.TOKENS,

@@ -4,6 +4,7 @@ import dev.steppe.applier.ApplierConfig;
 import dev.steppe.base.Entropy;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.planner.Planner;
@@ -155,6 +156,7 @@ public final class AgentWiring implements RoleListener {
         FederationState state =
                 new FederationState(FederationState.Timing.DEFAULT, directory, plugin == null ? NO_WATCHER : "");
         state.numberTicketsAbove(environment.ticketBase());
+        state.use(new FederationState.Acls(view -> AclTables.marker(view) != null, environment.wallClock()::time));
         FederationTasks federation = new FederationTasks(region, raft, state, proposals, inbox, published);
         ApplierConfig config =
                 ApplierConfig.DEFAULT.with(scheduling.closing()).withBytesMax(scheduling.entryMaxBytes());
@@ -173,7 +175,8 @@ public final class AgentWiring implements RoleListener {
                 planners);
         RequestValidator validator = new RequestValidator(scheduling.entryMaxBytes());
         PendingRegistrations pending = new PendingRegistrations();
-        RequestHandler handler = new RequestHandler(region, validator, proposals, federation, tasks, pending);
+        RequestHandler handler =
+                new RequestHandler(region, validator, proposals, federation, tasks, pending, environment.wallClock());
         LeaderAgent leader = new LeaderAgent(
                 new LeaderAgent.Parts(raft, signal, inbox, views, published, proposals, federation, tasks, handler));
         WatcherAgent watcher = plugin == null

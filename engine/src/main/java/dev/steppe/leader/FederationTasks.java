@@ -11,6 +11,7 @@ import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Unknown;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.VerbOutcome;
@@ -157,15 +158,27 @@ public final class FederationTasks {
         execute();
     }
 
-    void command(GatewayMessage.CommandRollout request, Consumer<Answer> onResponse) {
+    void command(GatewayMessage.CommandRollout request, String tokenHash, Consumer<Answer> onResponse) {
         if (watcher != null && !watcher.takesCommands()) {
             onResponse.accept(new Refused(request.requestId(), Refusal.of(RefusalCode.WATCHER_TAKES_NO_COMMANDS)));
             return;
         }
         long token = nextToken++;
         submissions.put(token, new Submission(request.requestId(), onResponse));
-        state.command(token, request.job(), request.verb(), request.arguments(), output);
+        state.command(
+                token,
+                new FederationState.OperatorRequest(request.job(), request.verb(), request.arguments(), tokenHash),
+                output);
         execute();
+    }
+
+    /** See {@link FederationState#globalStop}. */
+    Command globalStop(GatewayMessage.StopEverywhere request, String tokenHash, StateView view) {
+        return state.globalStop(request.stop(), request.timeMs(), tokenHash, view);
+    }
+
+    void onStopRecorded(JobKey job) {
+        state.stopRecorded(job, published.get());
     }
 
     void onLinkUp(Link link) {
@@ -326,6 +339,9 @@ public final class FederationTasks {
                     refused.clientToken(),
                     submission -> new Refused(
                             submission.requestId(), Refusal.of(RefusalCode.ROLLOUT_REFUSED, refused.message())));
+        } else if (effect instanceof Effect.Denied denied) {
+            Refusal refusal = Refusal.of(RefusalCode.DENIED_BY_REGION, denied.region(), denied.reason());
+            respond(denied.clientToken(), submission -> new Refused(submission.requestId(), refusal));
         } else if (effect instanceof Effect.Unknown unknown) {
             respond(unknown.clientToken(), submission -> new Unknown(submission.requestId(), unknown.message()));
         }

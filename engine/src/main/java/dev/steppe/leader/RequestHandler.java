@@ -1,16 +1,20 @@
 package dev.steppe.leader;
 
+import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.fsm.CommandTable;
+import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.Refused;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.refusal.Refusal;
@@ -23,8 +27,10 @@ import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.region.FederationState;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +52,8 @@ final class RequestHandler {
     private final ReportQueue reports;
     private final TaskStateQueue taskStates;
     private final SubmissionQueue submissions;
+    private final Authorizer authorizer = new Authorizer();
+    private final EpochClock wallClock;
 
     /** Handles the requests of {@code region}; the same agent owns every argument but the pending registrations. */
     RequestHandler(
@@ -54,7 +62,9 @@ final class RequestHandler {
             Proposals proposals,
             FederationTasks federation,
             LeaderTasks leaderTasks,
-            PendingRegistrations pendingRegistrations) {
+            PendingRegistrations pendingRegistrations,
+            EpochClock wallClock) {
+        this.wallClock = wallClock;
         this.region = region;
         this.validator = rules;
         this.proposals = proposals;
@@ -94,17 +104,71 @@ final class RequestHandler {
             onResponse.accept(Assignments.spec(read, view));
         } else if (proposals.isFull() || reports.isFull() || taskStates.isFull()) {
             onResponse.accept(new Busy(message.requestId()));
-        } else if (message instanceof GatewayMessage.Submit submit) {
-            submit(submit, view, level, onResponse);
-        } else if (message instanceof GatewayMessage.SubmitRollout submit) {
-            submit(submit, view, onResponse);
-        } else if (message instanceof GatewayMessage.CommandRollout command) {
-            federation.command(command, onResponse);
+        } else if (message instanceof GatewayMessage.Federated federated) {
+            handle(federated, "", view, level, onResponse);
+        } else if (message instanceof GatewayMessage.WithToken withToken) {
+            handle(withToken, view, level, onResponse);
         } else if (message instanceof GatewayMessage.Steer steer) {
             steer(steer, view, onResponse);
         } else if (message instanceof GatewayMessage.Propose propose) {
             propose(propose, request.principal(), view, level, onResponse);
         }
+    }
+
+    /** The token is checked before anything else, so that no message leaves for a request that it does not allow. */
+    private void handle(GatewayMessage.WithToken request, StateView view, int level, Consumer<Answer> onResponse) {
+        Rights rights = request.tokenHash().isEmpty()
+                ? AclTables.anonymousRights(view)
+                : AclTables.rightsOfHash(view, request.tokenHash()).at(wallClock.time());
+        Refusal refusal = authorizer.authorize(Principal.token(rights), request.request(), view);
+        if (refusal != null) {
+            onResponse.accept(new Refused(request.requestId(), refusal));
+        } else {
+            handle(request.request(), TokenRules.isGlobal(rights) ? request.tokenHash() : "", view, level, onResponse);
+        }
+    }
+
+    /** @param tokenHash what other regions get of the sender's global token; empty if there is none */
+    private void handle(
+            GatewayMessage.Federated request,
+            String tokenHash,
+            StateView view,
+            int level,
+            Consumer<Answer> onResponse) {
+        if (request instanceof GatewayMessage.Submit submit && submit.job().multiregion() == null) {
+            submit(submit, view, level, onResponse);
+        } else if (request instanceof GatewayMessage.Submit submit) {
+            var rollout = new GatewayMessage.SubmitRollout(
+                    submit.requestId(),
+                    submit.job(),
+                    Collections.emptySortedMap(),
+                    false,
+                    submit.submitTimeMs(),
+                    submit.source());
+            rollOut(rollout, tokenHash, view, onResponse);
+        } else if (request instanceof GatewayMessage.SubmitRollout submit) {
+            rollOut(submit, tokenHash, view, onResponse);
+        } else if (request instanceof GatewayMessage.CommandRollout command) {
+            federation.command(command, tokenHash, onResponse);
+        } else if (request instanceof GatewayMessage.StopEverywhere stop) {
+            stopEverywhere(stop, tokenHash, view, onResponse);
+        }
+    }
+
+    private void stopEverywhere(
+            GatewayMessage.StopEverywhere request, String tokenHash, StateView view, Consumer<Answer> onResponse) {
+        Command.DeregisterJob stop = request.stop();
+        Refusal refusal = view.follows(ApplyRule.STOPS_GLOBALLY)
+                ? validator.refusal(stop, view, pendingRegistrations)
+                : Refusal.of(RefusalCode.LEVEL_TOO_LOW, "record a stop for other regions");
+        if (refusal != null) {
+            onResponse.accept(new Refused(request.requestId(), refusal));
+            return;
+        }
+        propose(request.requestId(), federation.globalStop(request, tokenHash, view), response -> {
+            federation.onStopRecorded(stop.job());
+            onResponse.accept(response);
+        });
     }
 
     /** Proposes the jobs and the reports of clients that came since the last call; returns their number. */
@@ -157,10 +221,6 @@ final class RequestHandler {
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
         if (refusal != null) {
             onResponse.accept(new Refused(submit.requestId(), refusal));
-        } else if (submit.job().multiregion() != null) {
-            submissions.flush();
-            FederationState.Submission submission = new FederationState.Submission(submit.job(), submit.submitTimeMs());
-            federation.submit(submit.requestId(), submission.withSource(stagedSource(submit.source())), onResponse);
         } else if (ApplyRule.SUBMISSIONS_SHARE_ENTRIES.holdsAt(level)) {
             boolean isCarried = ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(level) && fits(submit.source(), 1);
             Opaque source = isCarried ? submit.source() : Opaque.NONE;
@@ -170,13 +230,20 @@ final class RequestHandler {
         }
     }
 
-    private void submit(GatewayMessage.SubmitRollout submit, StateView view, Consumer<Answer> onResponse) {
+    private void rollOut(
+            GatewayMessage.SubmitRollout submit, String tokenHash, StateView view, Consumer<Answer> onResponse) {
         Command command = new Command.SubmitJob(submit.job(), Command.ANY_INDEX, submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
         if (refusal == null) {
+            submissions.flush();
             FederationState.Submission submission = new FederationState.Submission(
-                    submit.job(), submit.submitTimeMs(), submit.checkIndexes(), submit.isForced());
-            federation.submit(submit.requestId(), submission.withSource(stagedSource(submit.source())), onResponse);
+                    submit.job(),
+                    submit.submitTimeMs(),
+                    submit.checkIndexes(),
+                    submit.isForced(),
+                    stagedSource(submit.source()),
+                    tokenHash);
+            federation.submit(submit.requestId(), submission, onResponse);
         } else {
             onResponse.accept(new Refused(submit.requestId(), refusal));
         }

@@ -53,6 +53,9 @@ public final class FederationOutput {
         /** The response to a submission or command: nothing was done. */
         record Refused(long clientToken, String message) implements Effect {}
 
+        /** The response to a submission that the ACLs of {@code region} do not allow: nothing stays staged. */
+        record Denied(long clientToken, String region, String reason) implements Effect {}
+
         /** The outcome of a submission is unknown: it may or may not have been registered. */
         record Unknown(long clientToken, String message) implements Effect {}
     }

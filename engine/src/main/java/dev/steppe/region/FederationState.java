@@ -2,16 +2,20 @@ package dev.steppe.region;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.RolloutGrant;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.OrderedCopy;
+import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.InboundRequests.Reply;
 import dev.steppe.region.PendingRequests.Pending;
 import dev.steppe.region.RegionMessage.CommandRequest;
 import dev.steppe.region.RegionMessage.Hint;
+import dev.steppe.region.RegionMessage.JobRequest;
 import dev.steppe.region.RegionMessage.NotLeader;
 import dev.steppe.region.RegionMessage.Request;
 import dev.steppe.region.RegionMessage.RequestId;
@@ -25,9 +29,12 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,9 +71,15 @@ public final class FederationState {
      * @param submitTimeMs wall clock, for people only
      * @param checkIndexes the check indexes of regions in which the job must not have changed; may be empty
      * @param isForced roll out although nothing would change
+     * @param tokenHash see {@link JobRequest#tokenHash}
      */
     public record Submission(
-            Job job, long submitTimeMs, SortedMap<String, Long> checkIndexes, boolean isForced, Opaque source) {
+            Job job,
+            long submitTimeMs,
+            SortedMap<String, Long> checkIndexes,
+            boolean isForced,
+            Opaque source,
+            String tokenHash) {
         /** Takes an ordered copy. */
         public Submission {
             checkIndexes = OrderedCopy.of(checkIndexes);
@@ -74,18 +87,36 @@ public final class FederationState {
 
         /** A submission without a source. */
         public Submission(Job job, long submitTimeMs, SortedMap<String, Long> checkIndexes, boolean isForced) {
-            this(job, submitTimeMs, checkIndexes, isForced, Opaque.NONE);
+            this(job, submitTimeMs, checkIndexes, isForced, Opaque.NONE, "");
         }
 
         /** The same with the source that each region stores with its version. */
         public Submission withSource(Opaque newSource) {
-            return new Submission(job, submitTimeMs, checkIndexes, isForced, newSource);
+            return new Submission(job, submitTimeMs, checkIndexes, isForced, newSource, tokenHash);
         }
 
         /** A submission without conditions. */
         public Submission(Job job, long submitTimeMs) {
             this(job, submitTimeMs, Collections.emptySortedMap(), false);
         }
+    }
+
+    /**
+     * An operator's query of the rollout of a job, or a command for it; see {@link RolloutEvent.Commanded}.
+     *
+     * @param tokenHash see {@link JobRequest#tokenHash}
+     */
+    public record OperatorRequest(JobKey job, String verb, SortedMap<String, String> arguments, String tokenHash) {}
+
+    /**
+     * How the requests of other regions are checked.
+     *
+     * @param areEnforced whether this server enforces ACLs in a state
+     * @param wallClock Unix milliseconds, by which tokens expire
+     */
+    public record Acls(Predicate<StateView> areEnforced, LongSupplier wallClock) {
+        /** Nothing is checked. */
+        public static final Acls NONE = new Acls(view -> false, () -> 0);
     }
 
     /** A query in flight: the views received, and the regions that have not answered. */
@@ -105,7 +136,12 @@ public final class FederationState {
     private final InboundRequests inbound;
     private final RolloutChanges changes;
     private final PendingSubmissions submissions;
+    private final GlobalStops stops;
+    private final RequestGate gate = new RequestGate();
     private final TreeMap<Long, OpenQuery> queries = new TreeMap<>();
+    /** The newest view that was passed in while this server leads. */
+    private @Nullable StateView newest;
+
     private String watcherAbsence;
     private boolean isLeading;
     private int leaderId = -1;
@@ -122,6 +158,12 @@ public final class FederationState {
         inbound = new InboundRequests(directory.own());
         changes = new RolloutChanges(directory);
         submissions = new PendingSubmissions(directory);
+        stops = new GlobalStops(directory, requests, inbound::unansweredToken);
+    }
+
+    /** Sets how the requests of other regions are checked from now on. */
+    public void use(Acls acls) {
+        gate.use(acls);
     }
 
     /** This server leads its region in {@code term}; {@code view} contains that term's first entry. */
@@ -131,6 +173,9 @@ public final class FederationState {
         requests.start(term);
         inbound.clear();
         queries.clear();
+        gate.clear();
+        newest = view;
+        stops.start(view);
         changes.start(view, output);
     }
 
@@ -141,6 +186,9 @@ public final class FederationState {
         requests.start(0);
         inbound.clear();
         queries.clear();
+        gate.clear();
+        stops.clear();
+        newest = null;
         submissions.close(
                 "this server lost its leadership before the outcome was known: look at the job, then submit again",
                 output);
@@ -189,15 +237,40 @@ public final class FederationState {
         }
     }
 
-    /**
-     * An operator queries the rollout of a job or steers it; answered once by an effect with {@code clientToken}. See
-     * {@link RolloutEvent.Commanded}.
-     */
+    /** An operator's request without a token. */
     public void command(
             long clientToken, JobKey job, String verb, SortedMap<String, String> arguments, FederationOutput output) {
+        command(clientToken, new OperatorRequest(job, verb, arguments, ""), output);
+    }
+
+    /** An operator queries the rollout of a job or steers it; answered once by an effect with {@code clientToken}. */
+    public void command(long clientToken, OperatorRequest request, FederationOutput output) {
         if (isWatched(clientToken, output)) {
-            submissions.command(clientToken, job, verb, arguments, output);
+            submissions.command(clientToken, request, output);
         }
+    }
+
+    /** The command that stops a job in all regions. Call {@link #stopRecorded} when it has been applied. */
+    public Command globalStop(Command.DeregisterJob stop, long timeMs, String tokenHash, StateView view) {
+        return stops.record(stop, timeMs, tokenHash, view);
+    }
+
+    /** {@code view} contains the entry of a {@link #globalStop}. */
+    public void stopRecorded(JobKey job, StateView view) {
+        if (isLeading) {
+            see(view);
+            stops.recorded(job);
+        }
+    }
+
+    private void see(StateView view) {
+        if (isLeading && view.index() > newest().index()) {
+            newest = view;
+        }
+    }
+
+    private StateView newest() {
+        return Objects.requireNonNull(newest, "only a leader has a view");
     }
 
     /** Whether the watcher of this region can answer a client; otherwise the client is refused here. */
@@ -220,6 +293,7 @@ public final class FederationState {
         requests.forget(); // The new watcher uses the same request ids as the old one.
         queries.clear();
         if (isLeading) {
+            stops.start(view);
             changes.start(view, output);
         }
     }
@@ -273,13 +347,14 @@ public final class FederationState {
         OpenQuery open = new OpenQuery(look.regions());
         queries.put(look.requestId(), open);
         boolean isProbe = look.rolloutId().isEmpty();
+        String tokenHash = isProbe ? submissions.readerOf(look.job()) : "";
         for (String region : look.regions()) {
             if (directory.isKnown(region)) {
                 send(
                         region,
                         look.requestId(),
                         isProbe,
-                        id -> new ViewRequest(id, look.job(), look.rolloutId()),
+                        id -> new ViewRequest(id, look.job(), look.rolloutId(), tokenHash),
                         nowMs,
                         output);
             } else {
@@ -301,12 +376,24 @@ public final class FederationState {
                     region,
                     intentId,
                     IntentRules.stageOf(command) != null,
-                    id -> new CommandRequest(id, command),
+                    id -> new CommandRequest(id, command, tokenOf(command)),
                     nowMs,
                     output);
         } else {
             output.addEvent(new RolloutEvent.Answered(intentId, region, VerbOutcome.REFUSED, null, refusal));
         }
+    }
+
+    /** The token that has caused a command of the watcher; the other steps of a rollout rely on its grant. */
+    private String tokenOf(Command command) {
+        if (!(command instanceof Command.MoveRollout move)) {
+            return submissions.submitterOf(IntentRules.jobOf(command));
+        }
+        if (move.verb() == RolloutVerb.DROP) {
+            RolloutGrant grant = RolloutGrant.of(newest(), move.job(), move.rolloutId());
+            return grant == null ? "" : grant.tokenHash();
+        }
+        return move.reason() == StatusReason.OPERATOR ? submissions.operatorOf(move.job()) : "";
     }
 
     /** Requests to the own region are handled like those to others, without a link. */
@@ -329,10 +416,11 @@ public final class FederationState {
             return;
         }
         if (message instanceof Request request) {
-            if (isLeading) {
-                deliver(inbound.accept(region, memberId, request, output), nowMs, output);
-            } else {
+            if (!isLeading) {
                 output.addEffect(new Effect.Send(region, memberId, new NotLeader(request.id(), leaderId)));
+            } else if (request instanceof JobRequest ofJob
+                    && gate.admits(region, memberId, ofJob, newest(), nowMs, output)) {
+                accept(region, memberId, ofJob, nowMs, output);
             }
         } else if (isLeading && message instanceof Response response) {
             answered(region, memberId, response, nowMs, output);
@@ -341,13 +429,27 @@ public final class FederationState {
         }
     }
 
+    /** A region below level 2 has no place for a grant, and no ACLs that would ask for one. */
+    private void accept(String region, int memberId, JobRequest request, long nowMs, FederationOutput output) {
+        Request known = (Request) request.readableAt(newest().level());
+        deliver(inbound.accept(region, memberId, known, output), nowMs, output);
+    }
+
+    private void releaseHeld(long nowMs, FederationOutput output) {
+        for (RequestGate.Held held : gate.release(newest(), nowMs, output)) {
+            accept(held.region(), held.memberId(), held.request(), nowMs, output);
+        }
+    }
+
     /** The own state contains everything that was committed when the read of {@code token} was requested. */
     public void readable(long token, StateView view, long nowMs, FederationOutput output) {
+        see(view);
         deliver(inbound.readable(token, view), nowMs, output);
     }
 
     /** The proposal of {@code token} was applied; {@code view} contains its entry. */
     public void decided(long token, CommandOutcome outcome, StateView view, long nowMs, FederationOutput output) {
+        see(view);
         deliver(inbound.decided(token, outcome, view), nowMs, output);
     }
 
@@ -359,7 +461,11 @@ public final class FederationState {
     /** A view was published; each comes at most once, in order. Some may be missing. */
     public void published(StateView view, FederationOutput output) {
         if (isLeading) {
+            see(view);
             changes.follow(view, output);
+            if (gate.mayRelease(newest())) {
+                releaseHeld(view.logTimeMs(), output);
+            }
         }
     }
 
@@ -379,6 +485,10 @@ public final class FederationState {
         if (request == null) {
             return;
         }
+        if (request.intentId == GlobalStops.INTENT_ID) {
+            stops.answered(request, response, nowMs, output);
+            return;
+        }
         if (request.isRegistration) {
             submissions.countPair(jobOf(request.request), region);
         }
@@ -389,8 +499,22 @@ public final class FederationState {
                 && response instanceof RegionMessage.CommandResponse done) {
             output.addEvent(
                     new RolloutEvent.Answered(request.intentId, region, done.outcome(), done.view(), done.detail()));
+        } else if (response instanceof RegionMessage.Denied denied) {
+            denied(request, denied, output);
         } else {
             unknown(request, output);
+        }
+    }
+
+    private void denied(Pending request, RegionMessage.Denied denied, FederationOutput output) {
+        if (request.isRegistration) {
+            submissions.denied(jobOf(request.request), request.region, denied.reason());
+        }
+        if (request.request instanceof ViewRequest) {
+            onView(request.intentId, request.region, null, output);
+        } else {
+            output.addEvent(new RolloutEvent.Answered(
+                    request.intentId, request.region, VerbOutcome.REFUSED, null, denied.message()));
         }
     }
 
@@ -430,12 +554,22 @@ public final class FederationState {
     /** The time of {@link #nextDeadlineMs()} has come. */
     public void onTime(long nowMs, FederationOutput output) {
         for (Pending request : requests.expire(nowMs, output)) {
-            unknown(request, output);
+            if (request.intentId == GlobalStops.INTENT_ID) {
+                stops.answered(request, null, nowMs, output);
+            } else {
+                unknown(request, output);
+            }
+        }
+        if (nowMs >= gate.nextDeadlineMs()) {
+            releaseHeld(nowMs, output);
+        }
+        if (nowMs >= stops.nextDeadlineMs()) {
+            stops.onTime(newest(), nowMs, output);
         }
     }
 
     /** Log time of the next call to {@link #onTime}; {@code Long.MAX_VALUE} = none. */
     public long nextDeadlineMs() {
-        return requests.nextDeadlineMs();
+        return Math.min(requests.nextDeadlineMs(), Math.min(gate.nextDeadlineMs(), stops.nextDeadlineMs()));
     }
 }

@@ -2,6 +2,9 @@ package dev.steppe.region;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.JobSource;
+import dev.steppe.keyvalue.RolloutGrant;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.FederationOutput.Effect;
@@ -14,6 +17,7 @@ import dev.steppe.region.RegionMessage.ViewRequest;
 import dev.steppe.region.RegionMessage.ViewResponse;
 import dev.steppe.region.spi.RegionView;
 import dev.steppe.state.StateView;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -70,9 +74,26 @@ final class InboundRequests {
         open.put(++lastToken, new Open(region, memberId, request));
         output.addEffect(
                 request instanceof CommandRequest commandRequest
-                        ? new Effect.Propose(lastToken, commandRequest.command())
+                        ? new Effect.Propose(lastToken, withGrant(commandRequest, region))
                         : new Effect.ReadBarrier(lastToken));
         return null;
+    }
+
+    /** A version that comes with a token is staged together with its grant. */
+    private static Command withGrant(CommandRequest request, String coordinator) {
+        Command.StageJob stage = IntentRules.stageOf(request.command());
+        if (stage == null || request.tokenHash().isEmpty()) {
+            return request.command();
+        }
+        Command.WriteKeyValues.Write grant = RolloutGrant.TABLE.put(
+                new JobSource.Key(stage.spec().key(), stage.version()),
+                new RolloutGrant(coordinator, request.tokenHash()),
+                Command.ANY_INDEX);
+        return new Command.WithKeyValues(
+                request.command() instanceof Command.StageWithSource withSource
+                        ? withSource
+                        : new Command.StageWithSource(stage, Opaque.NONE),
+                new Command.WriteKeyValues(List.of(grant)));
     }
 
     /** The own state contains everything that was committed when the request arrived. */
@@ -106,7 +127,9 @@ final class InboundRequests {
         String rolloutId = command instanceof Command.MoveRollout move ? move.rolloutId() : "";
         RegionView seen = RegionViews.of(own, view, IntentRules.jobOf(command), rolloutId);
         if (outcome instanceof CommandOutcome.RolloutMoved moved) {
-            return new CommandResponse(commandRequest.id(), moved.outcome(), seen, refusal(moved));
+            boolean isWaiting = command instanceof Command.StopGlobally && moved.outcome() == VerbOutcome.REFUSED;
+            String detail = isWaiting ? GlobalStops.LATER_IS_STAGED : refusal(moved);
+            return new CommandResponse(commandRequest.id(), moved.outcome(), seen, detail);
         }
         if (outcome instanceof CommandOutcome.Refused refused) {
             Command.StageJob stage = IntentRules.stageOf(command);

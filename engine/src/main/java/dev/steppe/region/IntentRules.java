@@ -24,6 +24,9 @@ final class IntentRules {
         if (command instanceof Command.MoveRollout move) {
             return moveRefusal(move, from, target);
         }
+        if (command instanceof Command.StopGlobally stop) {
+            return stop.fromRegion().equals(from) ? "" : "region " + from + " speaks for " + stop.fromRegion();
+        }
         return "a region may stage a job and move a rollout in another one, nothing else";
     }
 
@@ -37,6 +40,9 @@ final class IntentRules {
 
     /** The job of a command that a region may request. */
     static JobKey jobOf(Command command) {
+        if (command instanceof Command.StopGlobally stop) {
+            return stop.stop().job();
+        }
         Command.StageJob stage = stageOf(command);
         return stage != null ? stage.spec().key() : ((Command.MoveRollout) command).job();
     }

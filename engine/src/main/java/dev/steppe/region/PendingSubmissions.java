@@ -11,8 +11,9 @@ import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.FederationState.Submission;
 import dev.steppe.region.spi.RolloutEvent;
 import dev.steppe.region.spi.RolloutIntent;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Unanswered submissions of this region, at most one for each job. Also counts the request and response pairs with each
@@ -22,21 +23,25 @@ final class PendingSubmissions {
     private static final class Open {
         private final long clientToken;
         private final JobKey job;
-        private final Opaque source;
+        private final Submission submission;
         private final TreeMap<String, Integer> pairs = new TreeMap<>();
 
-        private Open(long clientToken, JobKey job, Opaque source) {
+        private Effect.@Nullable Denied denial;
+
+        private Open(long clientToken, Submission submission) {
             this.clientToken = clientToken;
-            this.source = source;
-            this.job = job;
+            this.submission = submission;
+            job = submission.job().key();
         }
     }
+
+    private record OpenCommand(long clientToken, JobKey job, boolean isSteering, String tokenHash) {}
 
     private final RegionDirectory directory;
     private final JobCodec codec = new JobCodec();
     private final TreeMap<Long, Open> open = new TreeMap<>();
-    /** Commands of operators that the watcher has not answered: the client's token by ticket. */
-    private final TreeMap<Long, Long> commands = new TreeMap<>();
+    /** Commands of operators that the watcher has not answered: by ticket. */
+    private final TreeMap<Long, OpenCommand> commands = new TreeMap<>();
 
     /** The level of each region, as of its last view. */
     private final TreeMap<String, Integer> levels = new TreeMap<>();
@@ -59,7 +64,7 @@ final class PendingSubmissions {
             output.addEffect(new Effect.Refused(clientToken, refusal));
             return;
         }
-        open.put(++lastTicket, new Open(clientToken, job.key(), submission.source()));
+        open.put(++lastTicket, new Open(clientToken, submission));
         output.addEvent(new RolloutEvent.Submitted(
                 lastTicket,
                 job,
@@ -75,28 +80,80 @@ final class PendingSubmissions {
 
     /** {@code stage} with the source of its submission, if that has one and all servers of the region can decode it. */
     Command withSource(Command.StageJob stage, String region) {
-        if (ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(levels.getOrDefault(region, 0))) {
-            for (Open submission : open.values()) {
-                if (submission.job.equals(stage.spec().key()) && submission.source.lengthBytes() > 0) {
-                    return new Command.StageWithSource(stage, submission.source);
-                }
-            }
-        }
-        return stage;
+        Open pending = submissionOf(stage.spec().key());
+        Opaque source = pending == null ? Opaque.NONE : pending.submission.source();
+        return source.lengthBytes() > 0 && ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(levels.getOrDefault(region, 0))
+                ? new Command.StageWithSource(stage, source)
+                : stage;
     }
 
-    /** Passes an operator's command to the watcher. */
-    void command(
-            long clientToken, JobKey job, String verb, SortedMap<String, String> arguments, FederationOutput output) {
-        commands.put(++lastTicket, clientToken);
-        output.addEvent(new RolloutEvent.Commanded(lastTicket, job, "", verb, arguments));
+    private @Nullable Open submissionOf(JobKey job) {
+        return open.values().stream()
+                .filter(pending -> pending.job.equals(job))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The token of the job's open submission; empty if there is none. */
+    String submitterOf(JobKey job) {
+        Open pending = submissionOf(job);
+        return pending == null ? "" : pending.submission.tokenHash();
+    }
+
+    /** A token for which the job is read now; empty if there is none. */
+    String readerOf(JobKey job) {
+        String submitter = submitterOf(job);
+        return submitter.isEmpty() ? tokenOf(command -> command.job.equals(job)) : submitter;
+    }
+
+    /** The token of the commands that steer the job's rollout now; empty if there is none. */
+    String operatorOf(JobKey job) {
+        return tokenOf(command -> command.isSteering && command.job.equals(job));
+    }
+
+    private String tokenOf(Predicate<OpenCommand> isWanted) {
+        return commands.values().stream()
+                .filter(command -> isWanted.test(command) && !command.tokenHash.isEmpty())
+                .map(OpenCommand::tokenHash)
+                .findFirst()
+                .orElse("");
+    }
+
+    /** A region has denied a request about the job. If the job lists it, that is why the submission fails. */
+    void denied(JobKey job, String region, String reason) {
+        Open pending = submissionOf(job);
+        Multiregion multiregion =
+                pending == null ? null : pending.submission.job().multiregion();
+        if (pending != null && multiregion != null && multiregion.regionNames().contains(region)) {
+            pending.denial = new Effect.Denied(pending.clientToken, region, reason);
+        }
+    }
+
+    /**
+     * Passes an operator's command to the watcher. Its intents do not name their command, so only one token at a time
+     * may steer a job: otherwise one could act with the rights of the other.
+     */
+    void command(long clientToken, FederationState.OperatorRequest request, FederationOutput output) {
+        JobKey job = request.job();
+        boolean isSteering = !request.verb().equals("status");
+        if (isSteering
+                && commands.values().stream()
+                        .anyMatch(other -> other.isSteering
+                                && other.job.equals(job)
+                                && !other.tokenHash.equals(request.tokenHash()))) {
+            output.addEffect(new Effect.Refused(
+                    clientToken, "another command for the rollout of " + job + " is under way here: try again"));
+            return;
+        }
+        commands.put(++lastTicket, new OpenCommand(clientToken, job, isSteering, request.tokenHash()));
+        output.addEvent(new RolloutEvent.Commanded(lastTicket, job, "", request.verb(), request.arguments()));
     }
 
     /** The watcher's response to a command; ignored if the ticket is unknown. */
     void report(RolloutIntent.Report report, FederationOutput output) {
-        Long clientToken = commands.remove(report.requestId());
-        if (clientToken != null) {
-            output.addEffect(new Effect.Reported(clientToken, report.refusal(), report.report()));
+        OpenCommand command = commands.remove(report.requestId());
+        if (command != null) {
+            output.addEffect(new Effect.Reported(command.clientToken, report.refusal(), report.report()));
         }
     }
 
@@ -111,7 +168,7 @@ final class PendingSubmissions {
                         + String.join(", ", directory.regions());
             }
         }
-        boolean isOpen = open.values().stream().anyMatch(submission -> submission.job.equals(job.key()));
+        boolean isOpen = submissionOf(job.key()) != null;
         return isOpen ? "another submission of " + job.key() + " is under way here: submit again when it is over" : "";
     }
 
@@ -119,6 +176,10 @@ final class PendingSubmissions {
     void reply(RolloutIntent.Reply reply, FederationOutput output) {
         Open submission = open.remove(reply.requestId());
         if (submission == null) {
+            return;
+        }
+        if (submission.denial != null && !reply.refusal().isEmpty()) {
+            output.addEffect(submission.denial);
             return;
         }
         output.addEffect(
@@ -144,7 +205,7 @@ final class PendingSubmissions {
     void close(String message, FederationOutput output) {
         open.values().forEach(submission -> output.addEffect(new Effect.Unknown(submission.clientToken, message)));
         open.clear();
-        commands.values().forEach(token -> output.addEffect(new Effect.Unknown(token, message)));
+        commands.values().forEach(command -> output.addEffect(new Effect.Unknown(command.clientToken, message)));
         commands.clear();
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.region;
 
 import dev.steppe.command.Command;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.spi.RegionView;
@@ -9,6 +10,24 @@ import org.jspecify.annotations.Nullable;
 
 /** A message between regions. The sender is known from the link, never from the message. */
 public sealed interface RegionMessage {
+    /**
+     * The message as a server that supports {@code level} can read it. Older builds have no ACLs, and need no token.
+     */
+    default RegionMessage readableAt(int level) {
+        if (ApplyRule.KEEPS_ACLS.holdsAt(level)) {
+            return this;
+        }
+        if (this instanceof ViewRequest look) {
+            return new ViewRequest(look.id(), look.job(), look.rolloutId());
+        }
+        if (this instanceof CommandRequest request) {
+            return new CommandRequest(request.id(), request.command());
+        }
+        return this instanceof Denied denied
+                ? new CommandResponse(denied.id(), VerbOutcome.REFUSED, null, denied.message())
+                : this;
+    }
+
     /**
      * The id of a request: unique within the requesting region, because a term has one leader.
      *
@@ -37,11 +56,35 @@ public sealed interface RegionMessage {
         RequestId id();
     }
 
-    /** Requests a linearizable view of a job; see {@link dev.steppe.region.spi.RolloutIntent.Look}. */
-    record ViewRequest(RequestId id, JobKey job, String rolloutId) implements Request {}
+    /** A request about a job, which a region with ACLs checks by {@link RegionRights}. */
+    sealed interface JobRequest extends Request {
+        /** The hash of the secret of the global token that has caused the request; empty if there is none. */
+        String tokenHash();
+    }
 
-    /** Requests that a command is written: a {@link Command.StageJob} or a {@link Command.MoveRollout}. */
-    record CommandRequest(RequestId id, Command command) implements Request {}
+    /** Requests a linearizable view of a job; see {@link dev.steppe.region.spi.RolloutIntent.Look}. */
+    record ViewRequest(RequestId id, JobKey job, String rolloutId, String tokenHash) implements JobRequest {
+        /** Without a token. */
+        public ViewRequest(RequestId id, JobKey job, String rolloutId) {
+            this(id, job, rolloutId, "");
+        }
+    }
+
+    /** Requests that a command is written, which {@link IntentRules} must allow. */
+    record CommandRequest(RequestId id, Command command, String tokenHash) implements JobRequest {
+        /** Without a token. */
+        public CommandRequest(RequestId id, Command command) {
+            this(id, command, "");
+        }
+    }
+
+    /** The response to a {@link JobRequest} that the ACLs of the region do not allow. */
+    record Denied(RequestId id, String reason) implements Response {
+        /** For people. */
+        public String message() {
+            return "Permission denied: " + reason;
+        }
+    }
 
     /** The response to a {@link ViewRequest}. */
     record ViewResponse(RequestId id, RegionView view) implements Response {}

@@ -42,6 +42,9 @@ public final class RegionMessageCodec {
     private static final int ANSWERED_WITH_LEVEL = 8;
     private static final int PULL = 12;
     private static final int PULLED = 13;
+    private static final int LOOK_WITH_TOKEN = 20;
+    private static final int COMMAND_WITH_TOKEN = 21;
+    private static final int DENIED = 22;
 
     private final CommandCodec commands = new CommandCodec();
     private final WireWriter writer = new DeploymentWriter();
@@ -54,13 +57,18 @@ public final class RegionMessageCodec {
     public int encode(RegionMessage message, MutableDirectBuffer buffer, int offset) {
         writer.begin(buffer, offset).u8(VERSION);
         if (message instanceof ViewRequest viewRequest) {
-            id(LOOK, viewRequest.id());
+            id(viewRequest.tokenHash().isEmpty() ? LOOK : LOOK_WITH_TOKEN, viewRequest.id());
             key(viewRequest.job());
             writer.text(viewRequest.rolloutId());
+            token(viewRequest.tokenHash());
         } else if (message instanceof CommandRequest commandRequest) {
-            id(ASK, commandRequest.id());
+            id(commandRequest.tokenHash().isEmpty() ? ASK : COMMAND_WITH_TOKEN, commandRequest.id());
             int commandOffset = writer.offset() + Integer.BYTES;
             writer.nested(commands.encode(commandRequest.command(), buffer, commandOffset));
+            token(commandRequest.tokenHash());
+        } else if (message instanceof RegionMessage.Denied denied) {
+            id(DENIED, denied.id());
+            writer.text(denied.reason());
         } else if (message instanceof ViewResponse viewResponse) {
             boolean hasLevel = hasLevel(viewResponse.id(), viewResponse.view());
             id(hasLevel ? SEEN_WITH_LEVEL : SEEN, viewResponse.id());
@@ -92,6 +100,20 @@ public final class RegionMessageCodec {
 
     private void id(int kind, RequestId id) {
         writer.u8(kind).i64(id.term()).i64(id.sequence());
+    }
+
+    private void token(String tokenHash) {
+        if (!tokenHash.isEmpty()) {
+            writer.text(tokenHash);
+        }
+    }
+
+    private String readToken() throws MalformedBytes {
+        String tokenHash = reader.text();
+        if (tokenHash.isEmpty()) {
+            throw new MalformedBytes("a request announces a token and has none");
+        }
+        return tokenHash;
     }
 
     private void key(JobKey job) {
@@ -137,7 +159,8 @@ public final class RegionMessageCodec {
     public Optional<RequestId> commandRequestIdOf(DirectBuffer buffer, int offset, int lengthBytes) {
         reader.begin(buffer, offset, lengthBytes);
         try {
-            return reader.u8() == VERSION && reader.u8() == ASK ? Optional.of(readId()) : Optional.empty();
+            int kind = reader.u8() == VERSION ? reader.u8() : 0;
+            return kind == ASK || kind == COMMAND_WITH_TOKEN ? Optional.of(readId()) : Optional.empty();
         } catch (MalformedBytes cutOff) {
             return Optional.empty();
         }
@@ -164,6 +187,9 @@ public final class RegionMessageCodec {
         return switch (kind) {
             case LOOK -> new ViewRequest(readId(), readKey(), reader.text());
             case ASK -> new CommandRequest(readId(), readCommand(buffer));
+            case LOOK_WITH_TOKEN -> new ViewRequest(readId(), readKey(), reader.text(), readToken());
+            case COMMAND_WITH_TOKEN -> new CommandRequest(readId(), readCommand(buffer), readToken());
+            case DENIED -> new RegionMessage.Denied(readId(), reader.text());
             case SEEN -> new ViewResponse(readId(), readView(false));
             case SEEN_WITH_LEVEL -> new ViewResponse(readMarkedId(), readView(true));
             case ANSWERED -> readAnswered(readId(), false);

@@ -94,8 +94,14 @@ final class EngineSender {
     /** A token is checked against all that was committed before the call, so a deleted token changes nothing more. */
     CompletableFuture<EngineAnswer> send(LongFunction<Ask> request) {
         return hasToken()
-                ? leader.onceCurrent(view -> allows(request, view) ? leader.send(request) : denied())
+                ? leader.onceCurrent(view -> allows(request, view) ? leader.send(withToken(request, view)) : denied())
                 : leader.send(request);
+    }
+
+    /** Other regions check the token as well. */
+    private LongFunction<Ask> withToken(LongFunction<Ask> request, StateView view) {
+        Rights rights = rights(view);
+        return requestId -> GatewayMessage.WithToken.of(rights, request.apply(requestId));
     }
 
     CompletableFuture<EngineAnswer> propose(Command command) {

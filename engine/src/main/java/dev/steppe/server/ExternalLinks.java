@@ -180,8 +180,8 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         if (links == null || links.isEmpty() || failStop.isStopped()) {
             return;
         }
-        int lengthBytes = regions.encode(message, scratch, 0);
         for (Link link = links.peekFirst(); link != null; link = links.peekFirst()) {
+            int lengthBytes = regions.encode(message.readableAt(link.peerLevel()), scratch, 0);
             if (lengthBytes > link.frameMaxBytes() || link.offer(scratch, 0, lengthBytes) == OfferVerdict.SENT) {
                 return; // Too large for a frame: the sender's request times out as unknown.
             }

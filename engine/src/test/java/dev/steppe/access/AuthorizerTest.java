@@ -53,6 +53,7 @@ final class AuthorizerTest {
             "Submit",
             "SubmitRollout",
             "CommandRollout",
+            "StopEverywhere",
             "Steer",
             "StopJob",
             "PurgeJob",
@@ -115,7 +116,9 @@ final class AuthorizerTest {
 
     @Test
     void anotherRegionMayTakePartInRolloutsOnly() {
-        assertEquals(Set.of("MoveRollout", "StageJob", "StageWithSource"), allowedTo(Principal.OTHER_REGION));
+        assertEquals(
+                Set.of("MoveRollout", "StageJob", "StageWithSource", "StopGlobally"),
+                allowedTo(Principal.OTHER_REGION));
     }
 
     @Test

@@ -267,6 +267,7 @@ final class CommandGoldenTest {
                 new Command.RestoreSnapshot(-7, 3, 5_000_000_000L),
                 new Command.BeginEpoch(1_798_000_000_000L, -7),
                 new Command.DeregisterJob(SHOP, true, 70, true),
+                new Command.StopGlobally(new Command.DeregisterJob(SHOP, true, 70, true), 3, 9, "tokyo"),
                 new Command.DispatchWithPriority(
                         new Command.DispatchJob(SHOP, new TreeMap<>(Map.of("who", "me")), Opaque.of("text"), 9),
                         "once",

@@ -158,7 +158,8 @@ final class PlanningTermTest {
                 proposals,
                 federation,
                 tasks,
-                new PendingRegistrations());
+                new PendingRegistrations(),
+                () -> 0);
         return new LeaderAgent(
                 new LeaderAgent.Parts(raft, signal, inbox, views, published, proposals, federation, tasks, handler));
     }

@@ -205,6 +205,7 @@ final class OddRowsTest {
                 new Command.StopJob(key),
                 new Command.PurgeJob(key, 0),
                 new Command.DeregisterJob(key, false, 60, true),
+                new Command.StopGlobally(new Command.DeregisterJob(key, true, 0, false), 3, START_MS, "tokyo"),
                 new Command.SubmitWithPriority(
                         new Command.SubmitWithSource(
                                 new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),

@@ -194,6 +194,9 @@ public enum ApplyRule {
     /** One entry may start several children that have names. Before, each has an entry of its own. */
     DISPATCHES_SHARE_ENTRIES(2),
 
+    /** A stop in all regions is recorded until each has confirmed it. Before, an agent tries each region once. */
+    STOPS_GLOBALLY(2),
+
     /** Apply checks the rows of policies, roles and tokens, and indexes tokens. Before, such rows have no effect. */
     KEEPS_ACLS(2);
 

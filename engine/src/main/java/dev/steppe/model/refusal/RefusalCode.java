@@ -259,6 +259,8 @@ public enum RefusalCode {
 
     // ACLs
     PERMISSION_DENIED(Category.FORBIDDEN, "Permission denied"),
+    GLOBAL_TOKEN_REQUIRED(Category.FORBIDDEN, "Permission denied: a job of several regions needs a global token"),
+    DENIED_BY_REGION(Category.FORBIDDEN, "Permission denied in region {region}: {reason}"),
     ACL_INVALID(Category.INVALID_REQUEST, "{violation}"),
 
     // Key-values

@@ -167,6 +167,9 @@ final class DeploymentRoutes {
                     RefusalCode.DEPLOYMENT_TERMINAL, row.id(), row.status().text());
             throw call.region().refused(refusal, operation);
         }
+        if (row.membership() != null) {
+            RolloutRoutes.requireGlobal(call.rights());
+        }
         return row;
     }
 

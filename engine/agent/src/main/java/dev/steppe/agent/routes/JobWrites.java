@@ -102,7 +102,7 @@ final class JobWrites {
         return Stream.of(
                         submissions(),
                         changes(),
-                        List.of(JobStopRoute.route()),
+                        List.of(JobStopRoute.route(), GlobalStopRoutes.list()),
                         new ChildRoutes(wallClock).routes(),
                         new TagRoutes(wallClock).routes())
                 .flatMap(List::stream)
@@ -195,9 +195,10 @@ final class JobWrites {
             Region region,
             @Nullable JobSource source,
             int evalPriority,
-            JobVerdict verdict) {
+            JobVerdict verdict,
+            Rights rights) {
         Submitted with(Job newJob, long newCheckIndex) {
-            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority, verdict);
+            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority, verdict, rights);
         }
     }
 
@@ -229,7 +230,12 @@ final class JobWrites {
                     origin,
                     call.regions().has(origin.region()) ? call.regions().named(origin.region()) : region);
         }
-        Call.require(capability == Capability.PLAN_JOB || TokenRules.maySubmit(rights, job));
+        if (capability != Capability.PLAN_JOB) {
+            if (job.multiregion() != null) {
+                RolloutRoutes.requireGlobal(rights);
+            }
+            Call.require(TokenRules.maySubmit(rights, job));
+        }
         JobVerdict verdict = JobVerdict.of(request, region);
         verdict.refuseErrors();
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
@@ -240,7 +246,8 @@ final class JobWrites {
                 region,
                 request.source(),
                 evalPriority(call.options(), job),
-                verdict);
+                verdict,
+                rights);
     }
 
     /** A rollout creates the evaluations of a job of several regions, each when its region starts. */
@@ -321,7 +328,8 @@ final class JobWrites {
         return register(
                         region,
                         job,
-                        (requestId, source) -> message(submitted, requestId, source),
+                        (requestId, source) ->
+                                GatewayMessage.WithToken.of(submitted.rights(), message(submitted, requestId, source)),
                         submitted.source() == null
                                 ? Opaque.NONE
                                 : JobSource.TABLE.values().encode(submitted.source()))

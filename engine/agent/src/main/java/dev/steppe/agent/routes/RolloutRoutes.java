@@ -1,6 +1,7 @@
 package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiJob;
@@ -14,12 +15,15 @@ import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
@@ -61,7 +65,7 @@ final class RolloutRoutes {
                         summary,
                         ApiRollout.class,
                         call -> command(call, verb).thenApply(rollout -> new Written(0, rollout)))
-                .needs(capability(verb))
+                .needs(TokenRules.capabilityOf(verb))
                 .reading(Field.text("Region"))));
         routes.add(Route.write(
                         "PUT",
@@ -73,12 +77,12 @@ final class RolloutRoutes {
         return routes;
     }
 
-    private static Capability capability(String verb) {
-        return switch (verb) {
-            case "release" -> Capability.UNBLOCK_DEPLOYMENT;
-            case "abort" -> Capability.FAIL_DEPLOYMENT;
-            default -> Capability.PAUSE_DEPLOYMENT;
-        };
+    /** Refuses a request that has consequences in other regions, unless its token is global. */
+    static void requireGlobal(Rights rights) {
+        if (!TokenRules.isGlobal(rights)) {
+            throw new RequestRefused(
+                    FORBIDDEN, Refusal.of(RefusalCode.GLOBAL_TOKEN_REQUIRED).message());
+        }
     }
 
     private static CompletionStage<ApiRollout> command(Call call, String verb) {
@@ -89,7 +93,9 @@ final class RolloutRoutes {
         }
         return call.region()
                 .read(
-                        requestId -> new GatewayMessage.CommandRollout(requestId, call.job(), verb, arguments),
+                        requestId -> GatewayMessage.WithToken.of(
+                                call.rights(),
+                                new GatewayMessage.CommandRollout(requestId, call.job(), verb, arguments)),
                         GatewayMessage.Rollout.class)
                 .thenApply(rollout -> ApiRollout.of(rollout.report(), rollout.problem()));
     }
@@ -140,13 +146,20 @@ final class RolloutRoutes {
             throw new RequestRefused(
                     ERROR, "version " + version + " of job " + key.id() + " " + reason + ": submit its job file");
         }
-        Call.require(TokenRules.maySubmit(call.rightsIn(region), submission));
+        Rights rights = call.rightsIn(region);
         KeyValue stored = JobSource.storedFor(region.feed().state().view(), key, version);
         return JobWrites.register(
                 region,
                 submission,
-                (requestId, source) -> new GatewayMessage.SubmitRollout(
-                        requestId, submission, Collections.emptySortedMap(), true, wallClock.getAsLong(), source),
+                (requestId, source) -> GatewayMessage.WithToken.of(
+                        rights,
+                        new GatewayMessage.SubmitRollout(
+                                requestId,
+                                submission,
+                                Collections.emptySortedMap(),
+                                true,
+                                wallClock.getAsLong(),
+                                source)),
                 stored == null ? Opaque.NONE : stored.value());
     }
 }

@@ -1,0 +1,133 @@
+package dev.steppe.region;
+
+import dev.steppe.command.Command;
+import dev.steppe.fsm.TokenRules;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.RolloutGrant;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.region.RegionMessage.CommandRequest;
+import dev.steppe.region.RegionMessage.JobRequest;
+import dev.steppe.region.RegionMessage.ViewRequest;
+import dev.steppe.state.StateView;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a region with ACLs allows another region ({@code engine/docs/operate/access.md#jobs-of-several-regions}): what a
+ * global token may do by this region's own tables, and what a rollout needs that was staged here. A denial is a reason;
+ * empty means allowed.
+ *
+ * @param from the requesting region
+ * @param tokenHash that of the request
+ */
+record RegionRights(String from, String tokenHash, StateView view, long wallTimeMs) {
+    private static final String NOTHING_GRANTED = "the region has no part in a rollout that was staged here";
+
+    String denial(JobRequest request) {
+        if (request instanceof ViewRequest look) {
+            return lookDenial(look);
+        }
+        Command command = ((CommandRequest) request).command();
+        Command.StageJob stage = IntentRules.stageOf(command);
+        if (stage != null) {
+            return tokenDenial(rights -> TokenRules.mayRollOut(rights, stage.spec(), view));
+        }
+        if (command instanceof Command.StopGlobally global) {
+            Capability needed = TokenRules.capabilityOf(global.stop());
+            JobKey job = global.stop().job();
+            return stopDenial(job, global.stop().purge(), rights -> rights.allows(needed, job.namespace()));
+        }
+        return command instanceof Command.MoveRollout move ? moveDenial(move) : NOTHING_GRANTED;
+    }
+
+    /** Users cause probes only. A watcher that names a rollout has a part in it, and must learn if it is missing. */
+    private String lookDenial(ViewRequest look) {
+        JobKey job = look.job();
+        boolean isAbsent = view.job(job) == null && view.deploymentsOfJob(job).isEmpty();
+        return isAbsent || !look.rolloutId().isEmpty() || sharesJob(job)
+                ? ""
+                : tokenDenial(rights -> rights.allowsAnything(Capability.Scope.NAMESPACE, job.namespace()));
+    }
+
+    private String moveDenial(Command.MoveRollout move) {
+        String namespace = move.job().namespace();
+        if (move.verb() == RolloutVerb.DROP) {
+            return stopDenial(
+                    move.job(),
+                    false,
+                    rights -> rights.allows(Capability.REGISTER_JOB, namespace)
+                            || rights.allows(Capability.REVERT_JOB, namespace));
+        }
+        if (move.reason() == StatusReason.OPERATOR) {
+            return tokenDenial(rights -> rights.allows(TokenRules.capabilityOf(move.verb()), namespace));
+        }
+        return isGranted(RegionViews.rolloutDeployment(view, move.job(), move.rolloutId())) ? "" : NOTHING_GRANTED;
+    }
+
+    /**
+     * A stop may arrive long after its sender has checked the token. Expiry therefore does not count, and once the
+     * token is deleted, the word of a region that shares the job suffices.
+     */
+    private String stopDenial(JobKey job, boolean isPurged, Predicate<Rights> isSufficient) {
+        JobVersion current = view.job(job);
+        boolean isLeft = current != null && current.spec().multiregion() != null && (isPurged || !current.stopped());
+        if (!isLeft && view.staged(job) == null) {
+            return "";
+        }
+        Rights rights = AclTables.rightsOfHash(view, tokenHash);
+        boolean isDeleted = !tokenHash.isEmpty() && rights.token() == null;
+        return isDeleted && sharesJob(job) ? "" : denial(rights, isSufficient);
+    }
+
+    private String tokenDenial(Predicate<Rights> isSufficient) {
+        return denial(AclTables.rightsOfHash(view, tokenHash).at(wallTimeMs), isSufficient);
+    }
+
+    private String denial(Rights rights, Predicate<Rights> isSufficient) {
+        if (tokenHash.isEmpty()) {
+            return "the request has no global token; send it with one to a region that has ACLs";
+        }
+        if (rights.status() == Rights.Status.EXPIRED) {
+            return "the token has expired";
+        }
+        if (!TokenRules.isGlobal(rights)) {
+            return "the token is not a global token there; it was revoked, or has not been replicated yet";
+        }
+        return isSufficient.test(rights) ? "" : "the policies of the token do not allow it there";
+    }
+
+    /** Whether the sender is a region of the current or a staged version, or has coordinated the newest rollout. */
+    private boolean sharesJob(JobKey job) {
+        JobVersion current = view.job(job);
+        StagedSpec staged = view.staged(job);
+        return (current != null && listsSender(current.spec()))
+                || (staged != null && listsSender(staged.spec()))
+                || isGranted(RegionViews.rolloutDeployment(view, job, ""));
+    }
+
+    private boolean listsSender(Job spec) {
+        Multiregion multiregion = spec.multiregion();
+        return multiregion != null && multiregion.regionNames().contains(from);
+    }
+
+    /** Whether the sender is a region of the deployment's rollout, or its coordinator. */
+    private boolean isGranted(@Nullable Deployment deployment) {
+        RolloutMembership rollout = deployment == null ? null : deployment.membership();
+        if (deployment == null || rollout == null) {
+            return false;
+        }
+        RolloutGrant grant = RolloutGrant.of(view, deployment.job(), rollout.rolloutId());
+        return rollout.regions().contains(from)
+                || (grant != null && grant.coordinator().equals(from));
+    }
+}
