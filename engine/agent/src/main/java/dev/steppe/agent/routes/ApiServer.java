@@ -188,7 +188,13 @@ public final class ApiServer implements AutoCloseable {
 
     /** Requests the data of an ended allocation from the agent of its node. Blocks. */
     public ResponseStream snapshot(String region, Predecessor source) throws IOException {
-        return forwarder.download(source.address(), ApiPaths.snapshotPath(new PublicIds(region).text(source.id())));
+        String path = ApiPaths.snapshotPath(new PublicIds(region).text(source.id()));
+        try {
+            return forwarder.download(source.address(), path);
+        } catch (IllegalStateException | RejectedExecutionException closed) {
+            // The client ends after the API. Any other exception would make it start the tasks without their data.
+            throw new IOException("this agent is shutting down", closed);
+        }
     }
 
     /** Ends every connection, blocking query and thread. */
