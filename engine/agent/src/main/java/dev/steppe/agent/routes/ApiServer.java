@@ -222,9 +222,14 @@ public final class ApiServer implements AutoCloseable {
 
     /** Requests the data of an ended allocation from the agent of its node. Blocks. */
     public ResponseStream snapshot(String region, Predecessor source) throws IOException {
-        return forwarder.download(
-                Destination.node(region, source.nodeId(), Destination.ANY_CLIENT, source.address()),
-                ApiPaths.snapshotPath(new PublicIds(region).text(source.id())));
+        String path = ApiPaths.snapshotPath(new PublicIds(region).text(source.id()));
+        Destination node = Destination.node(region, source.nodeId(), Destination.ANY_CLIENT, source.address());
+        try {
+            return forwarder.download(node, path);
+        } catch (IllegalStateException | RejectedExecutionException closed) {
+            // The client ends after the API. Any other exception would make it start the tasks without their data.
+            throw new IOException("this agent is shutting down", closed);
+        }
     }
 
     /** Ends every connection, blocking query and thread. */
