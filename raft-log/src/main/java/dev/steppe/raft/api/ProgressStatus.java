@@ -9,13 +9,21 @@ import java.util.List;
  * @param followers voters and learners except the leader, in membership order; empty on a member that does not lead
  * @param applyLagMs about how long ago the oldest entry that is not applied here was committed; 0 if all are applied
  * @param snapshotFailures snapshots that failed on this member
+ * @param leaderSilentMs time since the last message of a leader; 0 on a leader, -1 if none has arrived since this
+ *     member started
  */
-public record ProgressStatus(List<FollowerProgress> followers, long applyLagMs, SnapshotFailures snapshotFailures) {
+public record ProgressStatus(
+        List<FollowerProgress> followers, long applyLagMs, SnapshotFailures snapshotFailures, long leaderSilentMs) {
     /** No followers, and everything is applied. */
     public static final ProgressStatus NONE = new ProgressStatus(List.of(), 0, SnapshotFailures.NONE);
 
     public ProgressStatus {
         followers = List.copyOf(followers);
+    }
+
+    /** Of a member that has heard no leader. */
+    public ProgressStatus(List<FollowerProgress> followers, long applyLagMs, SnapshotFailures snapshotFailures) {
+        this(followers, applyLagMs, snapshotFailures, -1);
     }
 
     /** How a leader replicates to a follower. */

@@ -6,6 +6,10 @@ import dev.steppe.base.Invariant;
  * A leader's view of one follower. While probing, one message is in flight and waits for a reply; while streaming,
  * messages are pipelined and {@code nextIndex} runs ahead of {@code matchIndex}. Always {@code matchIndex < nextIndex},
  * and {@code matchIndex} never decreases within one leadership and one incarnation of the follower.
+ *
+ * <p>One round at a time is <i>timed</i>, until the follower confirms it or a later one. A link keeps the order of its
+ * messages, so that reply shows whether earlier entries were lost and whether the follower keeps up, however many
+ * rounds have started meanwhile.
  */
 final class Progress {
     private final int memberId;
@@ -19,6 +23,12 @@ final class Progress {
     private long sentCommitIndex;
     private long confirmedRoundId;
     private long wantedIndex;
+    private long timedRoundId;
+    private long timedNs;
+    /** The commit index when the timed round started, and the last entry that was sent before it. */
+    private long timedCommitIndex;
+
+    private long timedSentIndex;
     private long contactNs;
     private long progressNs;
     /**
@@ -47,6 +57,10 @@ final class Progress {
         sentCommitIndex = other.sentCommitIndex;
         confirmedRoundId = other.confirmedRoundId;
         wantedIndex = other.wantedIndex;
+        timedRoundId = other.timedRoundId;
+        timedNs = other.timedNs;
+        timedCommitIndex = other.timedCommitIndex;
+        timedSentIndex = other.timedSentIndex;
         contactNs = other.contactNs;
         progressNs = other.progressNs;
         restoredIndex = other.restoredIndex;
@@ -61,6 +75,7 @@ final class Progress {
     void begin(long firstNextIndex, long nowNs) {
         incarnation.begin();
         confirmedRoundId = 0;
+        timedRoundId = 0;
         contactNs = nowNs;
         nextIndex = firstNextIndex;
         transfer.end();
@@ -77,6 +92,8 @@ final class Progress {
         storedIndex = 0;
         sentCommitIndex = 0;
         wantedIndex = Long.MAX_VALUE;
+        timedCommitIndex = Long.MAX_VALUE;
+        timedSentIndex = 0;
         progressNs = nowNs;
     }
 
@@ -155,6 +172,23 @@ final class Progress {
     }
 
     /**
+     * A round is being sent. If the follower has confirmed the timed one, a probe may be repeated; if it has not for
+     * {@code lateNs}, it does not keep up.
+     */
+    void roundSent(long roundId, long commitIndex, long nowNs, long lateNs) {
+        if (confirmedRoundId >= timedRoundId) {
+            probeSent = false;
+            timedRoundId = roundId;
+            timedNs = nowNs;
+            timedCommitIndex = commitIndex;
+            timedSentIndex = streaming ? nextIndex - 1 : 0;
+        } else if (nowNs - timedNs >= lateNs) {
+            timedCommitIndex = Long.MAX_VALUE;
+            wantedIndex = Long.MAX_VALUE;
+        }
+    }
+
+    /**
      * The follower has replied to a round, 0 for none. Only a follower that counts keeps its leader from stepping down.
      *
      * @param lastRoundId the last round that was started
@@ -165,10 +199,12 @@ final class Progress {
             contactNs = nowNs;
         }
         if (roundId > confirmedRoundId) {
-            confirmedRoundId = roundId;
             if (roundId == lastRoundId) {
                 wantedIndex = lastCommitIndex;
+            } else if (confirmedRoundId < timedRoundId && roundId >= timedRoundId) {
+                wantedIndex = timedCommitIndex;
             }
+            confirmedRoundId = roundId;
         }
     }
 
@@ -226,6 +262,7 @@ final class Progress {
             throw Invariant.broken("a probe must not skip: next, asked", nextIndex, index);
         }
         nextIndex = Math.max(index, matchIndex + 1);
+        timedSentIndex = 0;
         streaming = false;
         probeSent = false;
         progressNs = nowNs;
@@ -236,9 +273,13 @@ final class Progress {
         return streaming ? prevIndex > matchIndex && prevIndex < nextIndex : prevIndex == nextIndex - 1;
     }
 
-    /** Whether the follower has not received what was sent and made no progress for {@code stallNs}. */
+    /**
+     * Whether the follower has confirmed a round without entries that were sent before it, and has made no progress for
+     * {@code stallNs}. Time alone proves no loss: on a slow link, repetitions would displace the entries themselves.
+     */
     boolean isStalled(long nowNs, long stallNs) {
-        return streaming && storedIndex < nextIndex - 1 && nowNs - progressNs >= stallNs;
+        boolean hasLost = confirmedRoundId >= timedRoundId && storedIndex < timedSentIndex;
+        return streaming && hasLost && nowNs - progressNs >= stallNs;
     }
 
     /**
@@ -256,6 +297,8 @@ final class Progress {
         folded = StateHash.fold(StateHash.fold(folded, storedIndex), sentCommitIndex);
         folded = StateHash.fold(StateHash.fold(folded, confirmedRoundId), wantedIndex);
         folded = StateHash.fold(StateHash.fold(folded, restoredIndex), restoredBytes);
+        folded = StateHash.fold(StateHash.fold(folded, timedRoundId), timedNs);
+        folded = StateHash.fold(StateHash.fold(folded, timedCommitIndex), timedSentIndex);
         return StateHash.fold(StateHash.fold(folded, contactNs), progressNs);
     }
 }

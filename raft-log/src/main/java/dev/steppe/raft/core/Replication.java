@@ -11,7 +11,7 @@ import dev.steppe.raft.message.RaftMessage.InstallSnapshotRequest;
  * numbers of the current rounds.
  */
 final class Replication {
-    /** Number of heartbeats without progress after which entries are sent again. */
+    /** Number of heartbeats without progress after which lost entries are sent again. */
     private static final int STALL_HEARTBEATS = 3;
 
     private final MemberState memberState;
@@ -38,7 +38,7 @@ final class Replication {
         // Uses the prefix known to match, so that the follower accepts it whatever is still in flight.
         long prevIndex = progress.isStreaming() ? progress.matchIndex() : progress.nextIndex() - 1;
         newRequest(progress, prevIndex, output).round(roundId);
-        progress.probeSent(false);
+        progress.roundSent(roundId, memberState.commitIndex(), nowNs, memberState.electionMinNs());
     }
 
     /** Sends everything else that is due. */

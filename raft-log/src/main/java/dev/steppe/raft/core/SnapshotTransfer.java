@@ -124,11 +124,12 @@ final class SnapshotTransfer {
 
     /**
      * Whether a chunk may be sent: none is in flight, or the last one has not been answered within this link's
-     * time-out, which is between {@code stallNs} and {@value #WAIT_MAX_STALLS} times that.
+     * time-out, which is between {@code stallNs} and {@value #WAIT_MAX_STALLS} times that, or up to
+     * {@value #SILENCE_STALLS} times if the previous chunk was as slow.
      */
     boolean isDue(long nowNs, long stallNs) {
-        long expectedNs = Math.max(2 * lastReplyNs, sentNs - firstSentNs);
-        long waitNs = Math.min(Math.max(stallNs, expectedNs), WAIT_MAX_STALLS * stallNs);
+        long backOffNs = Math.min(Math.max(stallNs, sentNs - firstSentNs), WAIT_MAX_STALLS * stallNs);
+        long waitNs = Math.max(backOffNs, Math.min(2 * lastReplyNs, SILENCE_STALLS * stallNs));
         return inFlightBytes == 0 || nowNs - sentNs >= waitNs;
     }
 

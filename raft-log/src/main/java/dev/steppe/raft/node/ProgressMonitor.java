@@ -30,6 +30,7 @@ final class ProgressMonitor {
     private final long[] receivedNs = new long[NodeMailboxes.MEMBER_ID_MAX + 1];
     private SnapshotFailures failures = SnapshotFailures.NONE;
     private long notedNs = -NOTES_NS;
+    private long leaderHeardNs = NEVER;
     private boolean hasBelonged;
     private boolean isRemoved;
     private boolean isRemovalReported;
@@ -71,7 +72,17 @@ final class ProgressMonitor {
             events.applyLag(core.commitIndex(), appliedIndex, lagNs);
             followers.forEach(events::follower);
         }
-        return new ProgressStatus(followers, TimeUnit.NANOSECONDS.toMillis(lagNs), failures);
+        return new ProgressStatus(
+                followers, TimeUnit.NANOSECONDS.toMillis(lagNs), failures, leaderSilentMs(core, nowNs));
+    }
+
+    private long leaderSilentMs(RaftCore core, long nowNs) {
+        if (core.role() == Role.LEADER) {
+            leaderHeardNs = nowNs;
+        } else if (core.leaderId() > 0) {
+            leaderHeardNs = Math.max(leaderHeardNs, receivedNs[core.leaderId()]);
+        }
+        return leaderHeardNs == NEVER ? -1 : TimeUnit.NANOSECONDS.toMillis(nowNs - leaderHeardNs);
     }
 
     /** Whether this server belonged to the group and was removed, as of the last {@link #poll}. */
@@ -108,7 +119,9 @@ final class ProgressMonitor {
 
     private FollowerProgress follower(int id, RaftCore core, long nowNs) {
         boolean isSent = core.sendingIndexOf(id) != 0;
-        Feeding others = core.isStreamingTo(id) ? Feeding.REPLICATING : Feeding.PROBING;
+        // Lost entries are sent again only once the follower replies.
+        boolean isHeard = receivedNs[id] != NEVER && nowNs - receivedNs[id] < core.electionMinNs();
+        Feeding others = core.isStreamingTo(id) && isHeard ? Feeding.REPLICATING : Feeding.PROBING;
         long roundTripNs = roundTrips.medianNs(id);
         return new FollowerProgress(
                 id,

@@ -166,10 +166,12 @@ class LeaderStateRulesTest {
         OneCore server = new OneCore(3, 4, 1, 4).leadsAndHasCommitted().proposes(1);
         server.forces(4);
         boolean sentAgain = false;
+        long roundId = 0;
         for (int beat = 0; beat < 4 && !sentAgain; beat++) {
-            server.receives(server.agreed(2, 3, 3))
+            server.receives(server.agreedInRound(2, 3, roundId))
                     .receives(server.agreed(3, 4, 4))
                     .waits(HEARTBEAT_NS);
+            roundId = server.appendsTo(2).get(0).roundId();
             sentAgain = server.appendsTo(2).stream()
                     .anyMatch(request -> request.prevIndex() == 3 && request.entryCount() == 1);
         }

@@ -52,6 +52,13 @@ public final class CoreFields {
     private static final Field SENT_ROUNDS = field(LEADER_STATE.getType(), "heartbeatRounds");
     private static final Field SENT = field(SENT_ROUNDS.getType(), "sentNs");
     private static final Field VOID_ROUND = field(SENT_ROUNDS.getType(), "voidRoundId");
+    private static final Field FOLLOWERS = field(LEADER_STATE.getType(), "followers");
+    private static final Class<?> PROGRESS =
+            field(FOLLOWERS.getType(), "peers").getType().getComponentType();
+    private static final Field NEXT = field(PROGRESS, "nextIndex");
+    private static final Field TIMED_ROUND = field(PROGRESS, "timedRoundId");
+    private static final Field TIMED_COMMIT = field(PROGRESS, "timedCommitIndex");
+    private static final Field TIMED_SENT = field(PROGRESS, "timedSentIndex");
     private static final Field STICKY_UNTIL = field(ELECTION.getType(), "stickyUntilNs");
 
     private final Map<Class<?>, FieldPlan> plans = new HashMap<>();
@@ -149,6 +156,9 @@ public final class CoreFields {
             }
         }
         visited.add(object);
+        if (object.getClass() == PROGRESS) {
+            untime(object);
+        }
         FieldPlan plan = plans.computeIfAbsent(object.getClass(), FieldPlan::new);
         for (FieldPlan.Step step : plan.steps()) {
             Field field = step.field();
@@ -169,6 +179,13 @@ public final class CoreFields {
                 default -> new PendingReadFields(field.get(object)).write(field, object, into);
             }
         }
+    }
+
+    /** No round is timed: whatever a follower lacks counts as lost, so that it may stall in every state. */
+    private static void untime(Object progress) {
+        set(TIMED_ROUND, progress, 0);
+        set(TIMED_COMMIT, progress, 0);
+        set(TIMED_SENT, progress, number(NEXT, progress) - 1);
     }
 
     /** Only a leader with leases reads the age of its rounds. */
@@ -241,6 +258,7 @@ public final class CoreFields {
                     "LeaderState.forcedNs",
                     "Progress.contactNs",
                     "Progress.progressNs",
+                    "Progress.timedNs",
                     "SnapshotTransfer.firstSentNs",
                     "SnapshotTransfer.advancedNs",
                     "SnapshotTransfer.sentNs" -> NOW_NS;
