@@ -38,6 +38,7 @@ final class AutopilotTest {
     @TempDir
     private Path directory;
 
+    /** Member 2 is a learner and member 3 a non-voting server; neither is ever heard. */
     @Test
     void removesASilentServerAndItsAddressOnlyWhenOperatorsHaveEnabledThat() throws Exception {
         ServerWorld real = ServerWorld.real();
@@ -58,19 +59,26 @@ final class AutopilotTest {
             int port = PortReservations.reserve(2);
             accept(server, new GatewayMessage.ChangeMembers(1, MemberChange.ADD, 2, "127.0.0.1", port));
             write(server, Tables.SERVER_ADDRESSES.put(1, "a:1", 0), Tables.SERVER_ADDRESSES.put(2, "a:2", 0));
+            int proxyPort = PortReservations.reserve(2);
+            accept(server, new GatewayMessage.ChangeMembers(1, MemberChange.ADD_NON_VOTING, 3, "127.0.0.1", proxyPort));
             pass(server, 11 * MINUTE_MS);
-            assertEquals(2, memberCount(server));
+            assertEquals(3, memberCount(server));
 
             AutopilotConfig off = AutopilotConfig.DEFAULT;
             AutopilotConfig on =
                     new AutopilotConfig(true, off.silentMax(), 1, 0, off.stabilization(), off.unsupported());
             write(server, AutopilotConfig.TABLE.put("", on, 0));
             pass(server, 9 * MINUTE_MS);
-            assertEquals(2, memberCount(server));
+            assertEquals(3, memberCount(server));
             pass(server, 2 * MINUTE_MS);
-            drive(server, () -> memberCount(server) == 1);
+            drive(server, () -> memberCount(server) == 2);
             pass(server, MINUTE_MS);
             drive(server, () -> Tables.SERVER_ADDRESSES.keys(view).equals(List.of(1)));
+
+            assertEquals(List.of(3), Tables.NON_VOTERS.keys(view));
+            accept(server, new GatewayMessage.ChangeMembers(1, MemberChange.REMOVE, 3));
+            pass(server, MINUTE_MS);
+            drive(server, () -> Tables.NON_VOTERS.keys(view).isEmpty());
         }
     }
 

@@ -24,7 +24,15 @@ final class LocalAgents implements AutoCloseable {
     private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
     private final List<AgentProcess> agents = new ArrayList<>();
 
+    private final ServerWorld world;
+
     LocalAgents(Path directory) {
+        this(directory, ServerWorld.real());
+    }
+
+    /** With the clocks of {@code world}. */
+    LocalAgents(Path directory, ServerWorld world) {
+        this.world = world;
         this.directory = directory;
     }
 
@@ -41,8 +49,7 @@ final class LocalAgents implements AutoCloseable {
                                 .formatted(name, directory.resolve(name), httpPort)
                         + content);
         AgentProcess agent = AgentProcess.start(
-                AgentConfigReader.read(List.of(file), Map.of(), Map.of()).config(),
-                ServerWorld.real().with(halts));
+                AgentConfigReader.read(List.of(file), Map.of(), Map.of()).config(), world.with(halts));
         agents.add(agent);
         return agent;
     }

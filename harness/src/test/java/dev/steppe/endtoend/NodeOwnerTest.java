@@ -189,10 +189,42 @@ final class NodeOwnerTest {
     @Tag("campaign")
     void theCertificateOfAnotherMachineIsRefused() throws Exception {
         List<Integer> ports = PortReservations.reservePairs(2);
-        String address = "127.0.0.1:" + (ports.get(1) + 1);
-        Map<String, String> ofFirst = Map.of(Node.CLIENT_ATTRIBUTE, "1");
+        try (AgentProcess serving = server(ports.get(1), ports.get(0), "")) {
+            assertEachSpeaksForItsOwnNode(serving, "127.0.0.1:" + (ports.get(1) + 1));
+        }
+    }
+
+    /** The leader does not take the requests of a site for those of the server that relays them. */
+    @Test
+    @Tag("campaign")
+    void aProxyGivesAMachineNoRights() throws Exception {
+        List<Integer> ports = PortReservations.reservePairs(4);
+        CertificateAuthority.in(directory)
+                .issue("proxy", new Names("sched://steppe/global/server/2", List.of("localhost", "127.0.0.1")), 1);
         try (AgentProcess serving = server(ports.get(1), ports.get(0), "");
-                Machine first = new Machine(1, address);
+                AgentProcess proxy = start("proxy", """
+                        data_dir = "DIR/proxy"
+                        ports { http = %d }
+                        server {
+                          enabled = true
+                          id = 2
+                          non_voting_server = true
+                          members = { "1" = "127.0.0.1:%d", "2" = "127.0.0.1:%d" }
+                        }
+                        tls {
+                          ca_file   = "DIR/ca.pem"
+                          cert_file = "DIR/proxy.pem"
+                          key_file  = "DIR/proxy-key.pem"
+                        }
+                        """.formatted(ports.get(2), ports.get(1), ports.get(3)))) {
+            Eventually.holds("the proxy has joined", proxy::isReady);
+            assertEachSpeaksForItsOwnNode(serving, "127.0.0.1:" + (ports.get(3) + 1));
+        }
+    }
+
+    private void assertEachSpeaksForItsOwnNode(AgentProcess serving, String address) throws Exception {
+        Map<String, String> ofFirst = Map.of(Node.CLIENT_ATTRIBUTE, "1");
+        try (Machine first = new Machine(1, address);
                 Machine second = new Machine(2, address)) {
             assertInstanceOf(GatewayMessage.Accepted.class, first.request(register("n1", ofFirst)), serving.address());
             second.assertRefused(register("n1", ofFirst));

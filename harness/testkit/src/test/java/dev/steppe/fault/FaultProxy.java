@@ -85,7 +85,7 @@ public final class FaultProxy implements AutoCloseable {
         }
 
         /** Delays each byte by {@code delayNs}. */
-        static Impairment delay(long delayNs) {
+        public static Impairment delay(long delayNs) {
             return new Impairment(delayNs, 0, 0, -1, End.CLOSE);
         }
     }
@@ -107,9 +107,18 @@ public final class FaultProxy implements AutoCloseable {
 
     /** As above, with a clock for delays and throughput. */
     FaultProxy(String target, NanoClock clock) throws IOException {
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target, clock);
+    }
+
+    /** Starts a proxy that listens at the loopback address {@code own}, {@code host:port}. */
+    public FaultProxy(String own, String target) throws IOException {
+        this(parse(own), target, SystemClocks.nano());
+    }
+
+    private FaultProxy(InetSocketAddress own, String target, NanoClock clock) throws IOException {
         this.clock = clock;
         this.target = parse(target);
-        listening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_024);
+        listening.bind(own, 1_024);
         listening.configureBlocking(false);
         listening.register(selector, SelectionKey.OP_ACCEPT);
         Thread thread = new Thread(this::run, "fault-proxy");
@@ -119,7 +128,8 @@ public final class FaultProxy implements AutoCloseable {
 
     /** The address to connect to instead of the target. */
     public String address() throws IOException {
-        return "127.0.0.1:" + ((InetSocketAddress) listening.getLocalAddress()).getPort();
+        InetSocketAddress own = (InetSocketAddress) listening.getLocalAddress();
+        return own.getAddress().getHostAddress() + ":" + own.getPort();
     }
 
     /** Connections accepted so far. */
@@ -165,6 +175,13 @@ public final class FaultProxy implements AutoCloseable {
             plan = ordinal -> Impairments.NONE;
             relays.forEach(relay -> relay.impose(Impairment.NONE));
         });
+    }
+
+    /** Connections that are open now. */
+    public long openCount() {
+        AtomicLong count = new AtomicLong();
+        runOnThread(() -> count.set(relays.size() / 2));
+        return count.get();
     }
 
     /** Bytes that were read and not yet written. */

@@ -72,6 +72,7 @@ public record AgentConfig(
      * @param others the other regions, by name
      * @param variablesKeyFile the keys of the region's variables; null for the default file in the data directory
      * @param isJoining whether it was added to a region that runs; {@code members} are then those of now, and itself
+     * @param isNonVoting whether it is the proxy of a site, which joins by itself and never votes
      * @param plannerCount planners that run in parallel while this server leads
      * @param watcher the plugin that rolls jobs out over regions
      */
@@ -82,6 +83,7 @@ public record AgentConfig(
             SortedMap<String, OtherRegion> others,
             @Nullable Path variablesKeyFile,
             boolean isJoining,
+            boolean isNonVoting,
             int plannerCount,
             WatcherConfig watcher,
             @Nullable ReservationConfig reservation) {

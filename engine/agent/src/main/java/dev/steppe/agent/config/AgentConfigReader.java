@@ -331,8 +331,9 @@ public final class AgentConfigReader {
         int serfPort = ports.whole("serf", 1, PORT_MAX, rpcPort + 1);
         SortedMap<String, OtherRegion> others = others(region);
         String keyFile = section.text("variables_key_file", "");
-        boolean isJoining = section.flag("joins", false);
-        int plannerCount = section.whole("num_schedulers", 1, PLANNERS_MAX, ServerDefaults.planners());
+        boolean isNonVoting = section.flag("non_voting_server", false);
+        boolean isJoining = section.flag("joins", false) || isNonVoting;
+        int plannerCount = plannerCount(section, isNonVoting);
         WatcherConfig watcher =
                 new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
         ReservationConfig reservation = ReservationSection.read(section.section("reservation"));
@@ -351,7 +352,7 @@ public final class AgentConfigReader {
                                     ? "one that joins names those of the region and itself"
                                     : "a region begins with 1, 3, 5 or 7"));
         }
-        checkExpected(section, expected, members.size(), hasMembers);
+        checkExpected(section, expected, members.size() - (isNonVoting ? 1 : 0), hasMembers);
         Listening listening = new Listening(bound("rpc", rpcPort), bound("serf", serfPort));
         boolean isDirect = own.host().equals(listening.log().host());
         if (isDirect && (rpcPort != own.port() || serfPort != rpcPort + 1)) {
@@ -366,9 +367,20 @@ public final class AgentConfigReader {
                 others,
                 keyFile.isEmpty() ? null : Path.of(keyFile),
                 isJoining,
+                isNonVoting,
                 plannerCount,
                 watcher,
                 reservation);
+    }
+
+    private static int plannerCount(ConfigSection section, boolean isNonVoting) {
+        if (!isNonVoting) {
+            return section.whole("num_schedulers", 1, PLANNERS_MAX, ServerDefaults.planners());
+        }
+        if (section.whole("num_schedulers", 0, PLANNERS_MAX, 0) > 0) {
+            section.warn("num_schedulers", "is ignored: a non-voting server plans nothing");
+        }
+        return 0;
     }
 
     private static void checkExpected(ConfigSection section, int expected, int memberCount, boolean hasMembers) {

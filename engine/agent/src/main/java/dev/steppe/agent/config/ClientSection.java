@@ -75,7 +75,12 @@ final class ClientSection {
             section.problem("node_pool", "must be the name of a pool; all stands for every pool");
         }
         if (servers.isEmpty() && server != null) {
-            servers.addAll(server.members().values());
+            servers.addAll(
+                    server.isNonVoting()
+                            ? server.members()
+                                    .subMap(server.id(), server.id() + 1)
+                                    .values()
+                            : server.members().values());
         }
         if (servers.isEmpty() && !section.hasProblem(SERVERS) && !section.hasProblem("server_join")) {
             section.problem(

@@ -49,7 +49,7 @@ final class NomadSettings {
                             + " batch_eval_gc_threshold deployment_gc_threshold csi_volume_claim_gc_interval"
                             + " csi_volume_claim_gc_threshold csi_plugin_gc_threshold acl_token_gc_threshold"
                             + " heartbeat_grace min_heartbeat_ttl failover_heartbeat_ttl max_heartbeats_per_second"
-                            + " license_path non_voting_server redundancy_zone upgrade_version plan_rejection_tracker"
+                            + " license_path redundancy_zone upgrade_version plan_rejection_tracker"
                             + " raft_boltdb raft_protocol raft_multiplier raft_snapshot_threshold"
                             + " raft_snapshot_interval raft_trailing_logs root_key_gc_interval root_key_gc_threshold"
                             + " root_key_rotation_threshold search job_max_priority job_default_priority job_max_count"

@@ -17,7 +17,8 @@ public record Member(String name, String addr, int port, Tags tags, String statu
             @JsonProperty("id") String id,
             @JsonProperty("raft_vsn") String raftVersion,
             @JsonProperty("dc") @Omitted @Nullable String datacenter,
-            @JsonProperty("build") @Omitted @Nullable String build) {}
+            @JsonProperty("build") @Omitted @Nullable String build,
+            @JsonProperty("nonvoter") @Omitted @Nullable String nonVoter) {}
 
     /**
      * The servers that an agent knows, after its own name and place; those of other regions as their agents list them.

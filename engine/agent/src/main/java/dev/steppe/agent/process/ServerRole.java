@@ -115,7 +115,8 @@ final class ServerRole implements AutoCloseable {
                 new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes, false),
                 ServerDefaults.work(own.plannerCount()).with(own.reservation()),
                 own.watcher().settings(),
-                own.watcher().name());
+                own.watcher().name(),
+                own.isNonVoting());
     }
 
     private static List<ServerLane> lanesOf(Map<Integer, HostAddress> members) {

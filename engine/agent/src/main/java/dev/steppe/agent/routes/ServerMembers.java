@@ -16,6 +16,7 @@ import dev.steppe.gateway.GatewayMessage.MemberState;
 import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.jobspec.NomadVersion;
 import dev.steppe.jobspec.PublicIds;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.raft.quorum.Membership;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,15 +40,20 @@ final class ServerMembers {
     private final ServerProbe probe = new ServerProbe();
 
     /** A server, with the address of its log. */
-    private record Server(String region, int memberId, String host, int port) {
+    private record Server(String region, int memberId, String host, int port, boolean isNonVoting) {
         static Server of(Region region, Membership.Server server) {
-            return new Server(region.name(), server.memberId(), server.host(), server.port());
+            boolean isNonVoting = Tables.NON_VOTERS.stored(region.access().view(), server.memberId()) != null;
+            return new Server(region.name(), server.memberId(), server.host(), server.port(), isNonVoting);
         }
 
         static Server at(String region, int memberId, String address) {
             int colon = address.lastIndexOf(':');
             return new Server(
-                    region, memberId, address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+                    region,
+                    memberId,
+                    address.substring(0, colon),
+                    Integer.parseInt(address.substring(colon + 1)),
+                    false);
         }
 
         Member write(boolean isAlive) {
@@ -57,7 +63,15 @@ final class ServerMembers {
         Member write(boolean isAlive, @Nullable String datacenter, @Nullable String build) {
             String id = new PublicIds(region).serverText(memberId);
             var tags = new Member.Tags(
-                    "nomad", region, Integer.toString(port), host, id, ServerRoutes.RAFT_PROTOCOL, datacenter, build);
+                    "nomad",
+                    region,
+                    Integer.toString(port),
+                    host,
+                    id,
+                    ServerRoutes.RAFT_PROTOCOL,
+                    datacenter,
+                    build,
+                    isNonVoting ? "1" : null);
             return new Member(ServerRoutes.nameOf(region, memberId), host, port, tags, isAlive ? "alive" : "failed");
         }
     }

@@ -13,6 +13,7 @@ import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.ResponseCache;
 import dev.steppe.agent.state.ResponseCache.Known;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.raft.api.RaftStatus;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,7 @@ public final class ReadDispatcher {
                 ? recent(region, key, state, hasLeader(region))
                 : region.responseCache().find(key, state, hasLeader(region));
         if (known != null && (after == 0 || known.index() > after)) {
-            exchange.respond(known.response());
+            exchange.respond(withLastContact(known.response(), call));
             return;
         }
         Found found = find(read, call, state);
@@ -144,7 +145,7 @@ public final class ReadDispatcher {
             if (known == null) {
                 respond(find(query.read(), query.call(), state), query, state);
             } else {
-                query.exchange().respond(known.response());
+                query.exchange().respond(withLastContact(known.response(), query.call()));
             }
         } catch (RuntimeException fault) {
             query.exchange().respond(Responses.refusal(fault));
@@ -173,14 +174,14 @@ public final class ReadDispatcher {
                                         state.view().index(),
                                         System.nanoTime()));
             }
-            exchange.respond(response);
+            exchange.respond(withLastContact(response, call));
             return;
         }
         call.regions()
                 .read(remote.agent(), remote.path(), call.caller().secret())
                 .thenAccept(value -> workers.accept(List.of(exchange), () -> {
                     Found whole = value.isMissingNode() ? found : found.with(remote.name(), value);
-                    exchange.respond(Responses.found(whole, call.query(), hasLeader));
+                    exchange.respond(withLastContact(Responses.found(whole, call.query(), hasLeader), call));
                 }));
     }
 
@@ -188,5 +189,17 @@ public final class ReadDispatcher {
         call.authorize(state.view());
         // Restored rows keep their old indexes, and the index of a response must not go back.
         return read.read().apply(call, state).notBefore(state.view().shift().restoreIndex());
+    }
+
+    /** A read that the leader has not confirmed tells how old it may be. Cached responses do not have that. */
+    private static Response withLastContact(Response response, Call call) {
+        if ((!call.query().flag("stale") && call.query().index() == 0)
+                || !call.region().access().isServer()) {
+            return response;
+        }
+        RaftStatus status = call.region().access().status();
+        return status.role() == RaftStatus.Role.LEADER
+                ? response
+                : Responses.withLastContact(response, status.progress().leaderSilentMs());
     }
 }

@@ -22,6 +22,10 @@ import java.util.concurrent.CompletionException;
 /** Puts results into the form of an HTTP response: JSON for objects, plain text for errors. */
 public final class Responses {
     private static final String JSON = "application/json";
+    private static final String LAST_CONTACT = "X-Nomad-LastContact";
+    /** The longest duration that Go's clients can hold. */
+    private static final long NEVER_MS = Long.MAX_VALUE / 1_000_000;
+
     private static final ObjectWriter COMPACT = ApiJson.MAPPER.writer();
     private static final ObjectWriter PRETTY = COMPACT.withDefaultPrettyPrinter();
 
@@ -32,7 +36,7 @@ public final class Responses {
         Found.Body body = found.body().get();
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("X-Nomad-Index", Long.toString(found.index()));
-        headers.put("X-Nomad-LastContact", "0");
+        headers.put(LAST_CONTACT, "0");
         headers.put("X-Nomad-KnownLeader", Boolean.toString(hasLeader));
         if (!body.nextToken().isEmpty()) {
             headers.put("X-Nomad-NextToken", body.nextToken());
@@ -44,6 +48,13 @@ public final class Responses {
                         headers,
                         Content.of(body.json().toString()))
                 : json(OK, body.json(), query, headers);
+    }
+
+    /** The result of a read on a server that last heard a leader {@code silentMs} ago; -1 = never. */
+    static Response withLastContact(Response response, long silentMs) {
+        Map<String, String> headers = new LinkedHashMap<>(response.headers());
+        headers.put(LAST_CONTACT, Long.toString(silentMs < 0 ? NEVER_MS : silentMs));
+        return new Response(response.status(), response.contentType(), headers, response.body());
     }
 
     /** The outcome of a change. {@code warnings} go into a header, and into the body if that has a field for them. */
