@@ -27,18 +27,45 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Uses the HTTP API over TLS with the certificate of a holder. */
+/** Uses the HTTP API over TLS with the certificate of a holder, or with none if its name is empty. */
 final class OperatorClient {
     private static final char[] NO_PASSWORD = new char[0];
 
     private final HttpClient http;
     private final String address;
+    private final String secret;
 
     OperatorClient(String address, Path directory, String holder) throws GeneralSecurityException, IOException {
         this.address = address;
+        secret = "";
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, NO_PASSWORD);
         store.setCertificateEntry("ca", certificate(directory.resolve("ca.pem")));
+        if (!holder.isEmpty()) {
+            addKey(store, directory, holder);
+        }
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+        keys.init(store, NO_PASSWORD);
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        http = HttpClient.newBuilder().sslContext(context).build();
+    }
+
+    private OperatorClient(OperatorClient other, String secret) {
+        http = other.http;
+        address = other.address;
+        this.secret = secret;
+    }
+
+    /** The same caller, whose {@link #send} and {@link #get} carry a token. */
+    OperatorClient withToken(String newSecret) {
+        return new OperatorClient(this, newSecret);
+    }
+
+    private static void addKey(KeyStore store, Path directory, String holder)
+            throws GeneralSecurityException, IOException {
         String key = Files.readAllLines(directory.resolve(holder + "-key.pem")).stream()
                 .filter(line -> !line.startsWith("-----"))
                 .collect(Collectors.joining());
@@ -49,13 +76,6 @@ final class OperatorClient {
                                 new PKCS8EncodedKeySpec(Base64.getDecoder().decode(key))),
                 NO_PASSWORD,
                 new Certificate[] {certificate(directory.resolve(holder + ".pem"))});
-        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(store, NO_PASSWORD);
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        http = HttpClient.newBuilder().sslContext(context).build();
     }
 
     private static Certificate certificate(Path file) throws GeneralSecurityException, IOException {
@@ -66,6 +86,7 @@ final class OperatorClient {
 
     HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
+                .header("X-Nomad-Token", secret)
                 .method(method, BodyPublishers.ofString(body))
                 .build();
         return http.send(request, BodyHandlers.ofString());

@@ -2,6 +2,7 @@ package dev.steppe.agent.dev;
 
 import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.process.ServerAccess;
+import dev.steppe.agent.routes.ApiOptions;
 import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.TaskVariableReader;
@@ -116,7 +117,8 @@ public final class DevAgent implements AutoCloseable {
                 AgentHost.start("nodes", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), clients);
         nodes = started;
         awaitNodes(options, regions, registeredCount, started);
-        ApiServer server = new ApiServer(regions, world.wallClock()::time);
+        ApiServer server = new ApiServer(
+                regions, world.wallClock()::time, options.hasAcls() ? ApiOptions.WITH_ACLS : ApiOptions.DEFAULT);
         api = server;
         int port = options.httpPort();
         for (String region : options.regions()) {

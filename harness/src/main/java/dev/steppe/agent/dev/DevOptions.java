@@ -11,10 +11,17 @@ import java.util.List;
  * @param nodeCount simulated nodes of each region
  * @param httpPort HTTP port of the first region; the others follow. 0 = any free ones
  * @param directory for the data of the servers
+ * @param hasAcls whether requests need tokens
  */
-public record DevOptions(List<String> regions, boolean hasClient, int nodeCount, int httpPort, Path directory) {
+public record DevOptions(
+        List<String> regions, boolean hasClient, int nodeCount, int httpPort, Path directory, boolean hasAcls) {
     /** Takes an ordered copy. */
     public DevOptions {
         regions = List.copyOf(regions);
+    }
+
+    /** Without ACLs. */
+    public DevOptions(List<String> regions, boolean hasClient, int nodeCount, int httpPort, Path directory) {
+        this(regions, hasClient, nodeCount, httpPort, directory, false);
     }
 }

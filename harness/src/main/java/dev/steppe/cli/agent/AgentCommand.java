@@ -91,7 +91,7 @@ public final class AgentCommand implements Callable<Integer> {
         StopSignal signal = StopSignal.install();
         try (DataDirectory data = directory.open();
                 DevAgent agent = DevAgent.start(
-                        new DevOptions(regions, hasClient, nodes, httpPort, data.path()),
+                        new DevOptions(regions, hasClient, nodes, httpPort, data.path(), flags.hasAcls()),
                         ServerWorld.real().with(DataDirectory.haltSwitch()))) {
             PrintWriter out = spec.commandLine().getOut();
             agent.addresses()
@@ -168,7 +168,7 @@ public final class AgentCommand implements Callable<Integer> {
 
     private void check() {
         String violation = "";
-        boolean hasFlags = !flags.settings().isEmpty();
+        boolean hasFlags = isDev ? !flags.fitDev() : !flags.settings().isEmpty();
         if (isDev && hasFlags) {
             violation = "--dev takes no flag that stands for a setting: write -server -client -data-dir DIR instead";
         } else if (isDev == (settings.isGiven() || hasFlags)) {

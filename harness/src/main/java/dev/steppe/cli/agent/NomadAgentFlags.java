@@ -10,11 +10,22 @@ import picocli.CommandLine.Option;
 
 /** The flags of {@code nomad agent}; each stands for a setting of the configuration. */
 final class NomadAgentFlags {
+    private static final String ACL_ENABLED = "acl.enabled";
+
     private final Map<String, String> settings = new LinkedHashMap<>();
 
     /** The settings that the flags stand for, by their paths. */
     Map<String, String> settings() {
         return settings;
+    }
+
+    boolean hasAcls() {
+        return Boolean.parseBoolean(settings.get(ACL_ENABLED));
+    }
+
+    /** Whether a development agent can honour all the flags. */
+    boolean fitDev() {
+        return settings.keySet().stream().allMatch(ACL_ENABLED::equals);
     }
 
     @Option(names = "-server", description = "Sets server.enabled.")
@@ -25,6 +36,13 @@ final class NomadAgentFlags {
     @Option(names = "-client", description = "Sets client.enabled.")
     void client(boolean isEnabled) {
         settings.put("client.enabled", Boolean.toString(isEnabled));
+    }
+
+    @Option(
+            names = {"-acl-enabled", "--acl-enabled"},
+            description = "Sets acl.enabled; also with --dev.")
+    void aclEnabled(boolean isEnabled) {
+        settings.put(ACL_ENABLED, Boolean.toString(isEnabled));
     }
 
     @Option(names = "-data-dir", paramLabel = "DIR", description = "Sets data_dir.")

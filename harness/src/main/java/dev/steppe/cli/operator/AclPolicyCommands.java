@@ -16,12 +16,18 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             AclPolicyCommands.All.class,
             AclPolicyCommands.Info.class,
+            AclPolicyCommands.Self.class,
             AclPolicyCommands.Apply.class,
             AclPolicyCommands.Delete.class
         })
 final class AclPolicyCommands extends CommandGroup {
     private static String path(String name) {
         return "/v1/acl/policy/" + AgentClient.encoded(name);
+    }
+
+    private static int list(RemoteCommand command, JsonNode rows) {
+        command.print(root -> root.set("policies", rows), text -> AclCommands.table(text, rows, "Name", "Description"));
+        return 0;
     }
 
     /** {@code steppe acl policy list} */
@@ -32,9 +38,19 @@ final class AclPolicyCommands extends CommandGroup {
 
         @Override
         int execute(AgentClient agent) throws OperatingFault, InterruptedException {
-            JsonNode rows = agent.read("/v1/acl/policies");
-            print(root -> root.set("policies", rows), text -> AclCommands.table(text, rows, "Name", "Description"));
-            return 0;
+            return list(this, agent.read("/v1/acl/policies"));
+        }
+    }
+
+    /** {@code steppe acl policy self} */
+    @Command(name = "self", description = "Lists the policies of the token that this command sends.")
+    static final class Self extends RemoteCommand {
+
+        Self() {}
+
+        @Override
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
+            return list(this, agent.read(path("self")));
         }
     }
 

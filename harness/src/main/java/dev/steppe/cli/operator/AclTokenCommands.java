@@ -24,7 +24,9 @@ import picocli.CommandLine.Parameters;
             AclTokenCommands.Self.class,
             AclTokenCommands.Create.class,
             AclTokenCommands.Update.class,
-            AclTokenCommands.Delete.class
+            AclTokenCommands.Delete.class,
+            AclTokenCommands.OneTime.class,
+            AclTokenCommands.Exchange.class
         })
 final class AclTokenCommands extends CommandGroup {
     private static String path(String accessor) {
@@ -201,6 +203,45 @@ final class AclTokenCommands extends CommandGroup {
         @Override
         int execute(AgentClient agent) throws OperatingFault, InterruptedException {
             show(this, agent.put(path(accessor), options.applyTo((ObjectNode) agent.read(path(accessor)))));
+            return 0;
+        }
+    }
+
+    /** {@code steppe acl token onetime} */
+    @Command(
+            name = "onetime",
+            description = "Prints a secret that can be exchanged once for the token of this command.")
+    static final class OneTime extends RemoteCommand {
+
+        OneTime() {}
+
+        @Override
+        int execute(AgentClient agent) throws OperatingFault, InterruptedException {
+            JsonNode created = agent.put(path("onetime"), JsonNodeFactory.instance.objectNode())
+                    .path("OneTimeToken");
+            print(
+                    root -> root.set("oneTimeToken", created),
+                    text -> AclCommands.lines(text, created, "OneTimeSecretID", "AccessorID", "ExpiresAt"));
+            return 0;
+        }
+    }
+
+    /** {@code steppe acl token exchange} */
+    @Command(
+            name = "exchange",
+            description = "Exchanges a one-time secret for its token, and prints the token's secret.")
+    static final class Exchange extends RemoteCommand {
+        @Parameters(paramLabel = "FILE", description = "Has the one-time secret; - for standard input.")
+        private String file = "";
+
+        Exchange() {}
+
+        @Override
+        int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+            ObjectNode request = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("OneTimeSecretID", AclCommands.read(file).strip());
+            show(this, agent.put(path("onetime") + "/exchange", request).path("Token"));
             return 0;
         }
     }

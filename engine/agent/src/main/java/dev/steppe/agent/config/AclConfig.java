@@ -19,6 +19,9 @@ public record AclConfig(
     /** Without an {@code acl} block. */
     public static final AclConfig DEFAULT = new AclConfig(Mode.AS_REGION, 60_000, 86_400_000, null);
 
+    /** Enabled, with the defaults of the other settings. */
+    public static final AclConfig ENABLED = new AclConfig(Mode.ON, DEFAULT.tokenMinTtlMs, DEFAULT.tokenMaxTtlMs, null);
+
     /** The setting {@code enabled}. */
     public enum Mode {
         ON,

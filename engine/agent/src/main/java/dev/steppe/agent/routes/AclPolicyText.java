@@ -8,6 +8,7 @@ import dev.steppe.model.acl.Capability.Scope;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The rules of a policy, parsed from HCL or JSON. An unknown name is a problem: a misspelt {@code deny} would grant
@@ -30,8 +31,24 @@ record AclPolicyText(List<AclRule> rules, List<String> problems) {
                 }
             }
         }
+        List<String> problems =
+                document.problems().stream().map(HclProblem::text).toList();
         return new AclPolicyText(
-                rules, document.problems().stream().map(HclProblem::text).toList());
+                rules,
+                problems.isEmpty()
+                        ? problems
+                        : Stream.concat(missingLabels(root), problems.stream()).toList());
+    }
+
+    /** The parser takes the fields of such a block for labels, as in JSON, and so reports something else. */
+    private static Stream<String> missingLabels(HclSection root) {
+        return Stream.of(Scope.values())
+                .filter(scope -> scope != Scope.VARIABLES && scope.hasLabel())
+                .map(Scope::word)
+                .filter(word -> root.sections(word).stream()
+                        .anyMatch(block ->
+                                block.labels().isEmpty() && (block.has("policy") || block.has("capabilities"))))
+                .map(word -> word + " has no name: write " + word + " \"NAME\" { ... }");
     }
 
     private static void addVariables(HclSection namespace, List<AclRule> rules) {

@@ -25,6 +25,12 @@ public record ApiOptions(
         ClientCertificates clientCertificates,
         @Nullable AuditLog audit) {
     /** Plaintext, with 20,000 connections, half of them from one address. */
-    public static final ApiOptions DEFAULT = new ApiOptions(
-            null, CertificateWatch.NONE, 20_000, 10_000, AclConfig.DEFAULT, ClientCertificates.OF_OPERATORS, null);
+    public static final ApiOptions DEFAULT = plaintext(AclConfig.DEFAULT);
+
+    /** The same with ACLs enabled. */
+    public static final ApiOptions WITH_ACLS = plaintext(AclConfig.ENABLED);
+
+    private static ApiOptions plaintext(AclConfig acl) {
+        return new ApiOptions(null, CertificateWatch.NONE, 20_000, 10_000, acl, ClientCertificates.OF_OPERATORS, null);
+    }
 }

@@ -1,0 +1,159 @@
+package dev.steppe.endtoend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.waiting.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an agent writes into its audit log, and what it does when it cannot. */
+@Tag("campaign")
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class AuditTrailTest {
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final String ROOT = "5f3f6505-b5cd-4e21-a416-24b591b96354";
+    private static final String PASSWORD = "hunter2";
+    private static final String JOB = """
+            {'Job': {'ID': 'web', 'TaskGroups': [{'Name': 'app', 'Tasks': [
+              {'Name': 'main', 'Driver': 'exec', 'Config': {'command': 'true'}, 'Env': {'Name': 'hunter2'}}]}]}}""";
+
+    @TempDir
+    private Path directory;
+
+    private ApiClient api = new ApiClient("");
+
+    private Path file() {
+        return directory.resolve("server/audit/audit.log");
+    }
+
+    private void start(LocalAgents agents, String guarantee) throws OperatingFault, IOException {
+        api = LocalAgents.ready(agents.start("server", """
+                server {
+                  enabled = true
+                  members = { "1" = "127.0.0.1:%d" }
+                }
+                acl { enabled = true }
+                audit {
+                  enabled = true
+                  sink "file" { delivery_guarantee = "%s" }
+                }
+                """.formatted(LocalAgents.firstOf(2), guarantee)));
+        Eventually.passes(() -> send(200, "", "POST", "/v1/acl/bootstrap", "{'BootstrapSecret': '" + ROOT + "'}"));
+    }
+
+    private ApiClient.Reply send(int status, String secret, String method, String path, String body)
+            throws IOException, InterruptedException {
+        ApiClient.Reply reply = api.send(method, path, body.replace('\'', '"'), "X-Nomad-Token", secret);
+        assertEquals(status, reply.status(), method + " " + path + ": " + reply.text());
+        return reply;
+    }
+
+    private List<JsonNode> lines() throws IOException {
+        List<JsonNode> lines = new ArrayList<>();
+        for (String line : Files.readAllLines(file())) {
+            lines.add(MAPPER.readTree(line));
+        }
+        return lines;
+    }
+
+    @Test
+    void recordsWhoChangedWhatAndNoSecret() throws Exception {
+        String secret;
+        String accessor;
+        try (LocalAgents agents = new LocalAgents(directory)) {
+            start(agents, "enforced");
+            JsonNode token = send(
+                            200, ROOT, "PUT", "/v1/acl/token", "{'Name': 'joe', 'Type': 'client', 'Policies': ['p']}")
+                    .json();
+            secret = token.path("SecretID").asText();
+            accessor = token.path("AccessorID").asText();
+            send(200, ROOT, "POST", "/v1/jobs", JOB);
+            send(200, ROOT, "PUT", "/v1/var/db", "{'Items': {'Name': 'hunter2'}}");
+            send(200, ROOT, "GET", "/v1/var/db", "");
+            send(200, ROOT, "PUT", "/v1/job/web/plan", JOB);
+            send(403, secret, "DELETE", "/v1/job/web?purge=true", "");
+            send(403, secret, "GET", "/v1/var/db", "");
+            send(403, "", "GET", "/v1/job/web/action?action=a&command=hunter2", "");
+            send(200, ROOT, "GET", "/v1/operator/snapshot", "");
+            send(400, ROOT, "DELETE", "/v1/acl/token/" + secret, "");
+            send(200, ROOT, "DELETE", "/v1/acl/policy/" + secret, "");
+            send(200, ROOT, "DELETE", "/v1/acl/token/" + accessor, "");
+        }
+        List<String> summaries = lines().stream()
+                .filter(line -> !line.path("stage").asText().equals("received"))
+                .filter(line -> !line.path("route").asText().endsWith("bootstrap"))
+                .map(line -> String.join(
+                                " ",
+                                line.at("/token/name").asText("-"),
+                                line.path("route").asText(),
+                                line.path("object").toString(),
+                                line.path("outcome")
+                                        .asText("stage " + line.path("stage").asText()))
+                        .replace(accessor, "JOE")
+                        .replace('"', '\''))
+                .toList();
+        assertEquals(
+                List.of(
+                        "Bootstrap Token PUT /v1/acl/token {'Name':'joe'} accepted",
+                        "Bootstrap Token PUT /v1/jobs {'Job.ID':'web'} accepted",
+                        "Bootstrap Token PUT /v1/var/{variable} {'variable':'db'} accepted",
+                        "joe DELETE /v1/job/{job} {'job':'web','purge':'true'} denied",
+                        "joe GET /v1/var/{variable} {'variable':'db'} stage denied",
+                        "- GET /v1/job/{job}/action {'job':'web','action':'a'} denied",
+                        "Bootstrap Token GET /v1/operator/snapshot {} accepted",
+                        "Bootstrap Token DELETE /v1/acl/token/{accessor} {'accessor':'(withheld)'} refused",
+                        "Bootstrap Token DELETE /v1/acl/policy/{name} {'name':'(withheld)'} accepted",
+                        "Bootstrap Token DELETE /v1/acl/token/{accessor} {'accessor':'JOE'} accepted"),
+                summaries);
+        String text = Files.readString(file());
+        assertTrue(text.contains("\"result\":{\"AccessorID\":\"" + accessor), text);
+        assertTrue(text.contains("{\"status\":\"valid\",\"accessor\":\"" + accessor), text);
+        List.of(ROOT, secret, PASSWORD).forEach(hidden -> assertFalse(text.contains(hidden), text));
+    }
+
+    @Test
+    void refusesChangesAndCommandsButServesReadsWhileAnEnforcedLogFails() throws Exception {
+        try (LocalAgents agents = new LocalAgents(directory)) {
+            start(agents, "enforced");
+            blockFile();
+            send(503, ROOT, "PUT", "/v1/jobs", JOB);
+            send(503, ROOT, "GET", "/v1/client/allocation/a/exec", "");
+            send(503, ROOT, "GET", "/v1/client/allocation/a/snapshot", "");
+            send(503, ROOT, "GET", "/v1/client/allocation/a/gc", "");
+            send(404, ROOT, "GET", "/v1/job/web", "");
+            Files.delete(file());
+            send(200, ROOT, "PUT", "/v1/jobs", JOB);
+        }
+        assertEquals("lost", lines().get(0).path("stage").asText());
+    }
+
+    @Test
+    void goesOnWhileALogOfBestEffortFails() throws Exception {
+        try (LocalAgents agents = new LocalAgents(directory)) {
+            start(agents, "best-effort");
+            blockFile();
+            send(200, ROOT, "PUT", "/v1/jobs", JOB);
+        }
+    }
+
+    /** Puts a directory in its place, once the last line of the bootstrap is written. */
+    private void blockFile() throws IOException {
+        Eventually.holds(
+                "the bootstrap is recorded", () -> Files.readString(file()).contains("accepted"));
+        Files.delete(file());
+        Files.createDirectory(file());
+    }
+}
