@@ -1,5 +1,9 @@
 package dev.steppe.endtoend;
 
+import java.util.UUID;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.acl.AclToken;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -253,6 +257,28 @@ final class NodeOwnerTest {
             assertInstanceOf(
                     GatewayMessage.Renewed.class, first.request(id -> new GatewayMessage.Renew(id, List.of("old"))));
             second.assertRefused(RefusalCode.NODE_OF_OTHER_CLIENT, id -> new GatewayMessage.Renew(id, List.of("old")));
+        }
+    }
+
+    /** Links carry no tokens, so with ACLs a certificate must be good for nothing but the work of a node. */
+    @Test
+    @Tag("campaign")
+    void aLinkIsNoWayAroundTheAcls() throws Exception {
+        List<Integer> ports = PortReservations.reservePairs(2);
+        try (AgentProcess serving = server(ports.get(1), ports.get(0), "acl { enabled = true }");
+                Machine machine = new Machine(1, "127.0.0.1:" + (ports.get(1) + 1))) {
+            assertInstanceOf(GatewayMessage.Accepted.class, machine.request(register("n1", Map.of())));
+            AclToken token = new AclToken(UUID.randomUUID().toString(), Secrets.hash("own"), AclToken.Spec.management(""), 1, 0);
+            Command issue = new Command.WriteKeyValues(List.of(AclTables.TOKENS.put(token.accessorId(), token, 0)));
+            for (LongFunction<Ask> request : List.<LongFunction<Ask>>of(
+                    id -> new GatewayMessage.Submit(id, job(), -1, 0),
+                    id -> new GatewayMessage.Propose(id, issue),
+                    id -> new GatewayMessage.ChangeMembers(id, GatewayMessage.MemberChange.REMOVE, 1),
+                    GatewayMessage.DescribeMembers::new,
+                    GatewayMessage.Collect::new)) {
+                machine.assertRefused(RefusalCode.FORBIDDEN_TO_NODES, request);
+            }
+            assertEquals(403, status("operator", serving, "{\"Job\": " + JOB + "}"));
         }
     }
 
