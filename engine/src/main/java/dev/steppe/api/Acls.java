@@ -17,12 +17,12 @@ public interface Acls {
     /**
      * A new token. Its secret is stored only as a hash, so it cannot be read again.
      *
-     * @param answer unless it is {@code Accepted} or {@code Unknown}, the token does not exist
+     * @param response unless it is {@code Accepted} or {@code Unknown}, the token does not exist
      */
-    record Issued(EngineAnswer answer, String accessorId, String secret) {
+    record Issued(EngineAnswer response, String accessorId, String secret) {
         @Override
         public String toString() {
-            return "Issued[answer=" + answer + ", accessorId=" + accessorId + "]";
+            return "Issued[response=" + response + ", accessorId=" + accessorId + "]";
         }
     }
 

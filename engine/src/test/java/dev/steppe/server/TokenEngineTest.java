@@ -39,8 +39,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +48,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -60,6 +61,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class TokenEngineTest {
     private static final EngineAnswer DENIED = new EngineAnswer.Refused("Permission denied");
     private static final Job JOB = ServerFixture.job(JobKey.of("hello"), 1);
+    /** They show and change nothing; {@code findCollected} finds nothing that its token may not read. */
+    private static final Set<String> HARMLESS =
+            Set.of("acls", "rights", "withToken", "close", "heartbeatTtlMs", "findCollected");
 
     @TempDir
     private Path directory;
@@ -79,17 +83,17 @@ final class TokenEngineTest {
         engine.close();
     }
 
-    private <T> T drive(CompletableFuture<T> answer) {
-        return ServerFixture.drive(engine, answer);
+    private <T> T drive(CompletableFuture<T> response) {
+        return ServerFixture.drive(engine, response);
     }
 
-    private void accept(CompletableFuture<EngineAnswer> answer) {
-        assertInstanceOf(EngineAnswer.Accepted.class, drive(answer));
+    private void accept(CompletableFuture<EngineAnswer> response) {
+        assertInstanceOf(EngineAnswer.Accepted.class, drive(response));
     }
 
     private Acls.Issued issue(AclToken.Spec spec, Duration ttl) {
         Acls.Issued issued = drive(acls.createToken(spec, ttl));
-        assertInstanceOf(EngineAnswer.Accepted.class, issued.answer());
+        assertInstanceOf(EngineAnswer.Accepted.class, issued.response());
         assertFalse(issued.toString().contains(issued.secret()));
         return issued;
     }
@@ -163,7 +167,7 @@ final class TokenEngineTest {
 
     @Test
     void anExpiredTokenIsRefusedAndThenCollected() {
-        Acls.Issued lasting = issue(AclToken.Spec.management("lasting"), Duration.ofHours(1));
+        Acls.Issued valid = issue(AclToken.Spec.management("valid"), Duration.ofHours(1));
         Engine holder = engine.withToken(
                 issue(AclToken.Spec.management("brief"), Duration.ofMillis(1)).secret());
         Eventually.holds("it has expired", () -> holder.acls().rights().status() == Rights.Status.EXPIRED);
@@ -173,12 +177,39 @@ final class TokenEngineTest {
             drive(engine.register(ServerFixture.node("n1")));
             return acls.tokens().size() == 1;
         });
-        assertEquals(lasting.accessorId(), acls.tokens().get(0).accessorId());
+        assertEquals(valid.accessorId(), acls.tokens().get(0).accessorId());
+    }
+
+    @Test
+    void everyMethodRefusesATokenWithoutRights() throws Exception {
+        Engine holder = holderOf();
+        assertEquals(Set.of(), methodsThat(false, holder));
+        holder.close();
+        accept(engine.stop(JOB.key()));
+    }
+
+    @Test
+    void noPolicyGrantsWhatNeedsAManagementToken() throws Exception {
+        Engine holder = holderOf(
+                AclRule.of(
+                        Scope.NAMESPACE, "*", "write", Capability.HOST_VOLUME_REGISTER, Capability.HOST_VOLUME_DELETE),
+                AclRule.of(Scope.NODE_POOL, "*", "write"),
+                AclRule.of(Scope.NODE, "write"),
+                AclRule.of(Scope.AGENT, "write"),
+                AclRule.of(Scope.OPERATOR, "write"),
+                AclRule.of(Scope.QUOTA, "write"));
+        Set<String> denied = methodsThat(true, holder);
+        for (Method method : Acls.class.getMethods()) {
+            assertTrue(denied.remove(method.getName()) || HARMLESS.contains(method.getName()), method.toString());
+        }
+        assertEquals(
+                "addMember assignQuota collect deleteVolume doWork down heartbeat members metrics promoteMember queue"
+                        + " register removeMember report setWeight transferLeadership view watch",
+                String.join(" ", denied));
     }
 
     /** Finds the methods by reflection, so that a new one cannot forget its check. */
-    @Test
-    void everyMethodRefusesATokenWithoutRights() throws Exception {
+    private Set<String> methodsThat(boolean areDenied, Engine holder) throws IllegalAccessException {
         accept(engine.submit(JOB));
         AllocationId allocation =
                 drive(engine.settled(JOB.key())).running().get(0).id();
@@ -218,27 +249,25 @@ final class TokenEngineTest {
                 (Consumer<Object>) change -> {},
                 Executor.class,
                 (Executor) Runnable::run));
-        Engine holder = holderOf();
-        Set<String> harmless = Set.of("acls", "rights", "withToken", "close", "heartbeatTtlMs", "findCollected");
-        List<String> allowed = new ArrayList<>();
+        Set<String> names = new TreeSet<>();
         for (Class<?> type : List.of(Engine.class, Acls.class)) {
-            for (Method method : type.getMethods()) {
-                if (!Modifier.isStatic(method.getModifiers()) && !harmless.contains(method.getName())) {
+            Method[] methods = type.getMethods();
+            Arrays.sort(methods, Comparator.comparing(Method::toString)); // Some change what others find.
+            for (Method method : methods) {
+                if (!Modifier.isStatic(method.getModifiers()) && !HARMLESS.contains(method.getName())) {
                     arguments.put(
                             List.class,
                             method.getName().equals("register") ? List.of(ServerFixture.node("n2")) : List.of());
                     Object[] values = Arrays.stream(method.getParameterTypes())
                             .map(arguments::get)
                             .toArray();
-                    if (!isDenied(type == Acls.class ? holder.acls() : holder, method, values)) {
-                        allowed.add(method.toString());
+                    if (isDenied(type == Acls.class ? holder.acls() : holder, method, values) == areDenied) {
+                        names.add(method.getName());
                     }
                 }
             }
         }
-        assertEquals(List.of(), allowed);
-        holder.close();
-        accept(engine.stop(JOB.key()));
+        return names;
     }
 
     private boolean isDenied(Object target, Method method, Object[] arguments) throws IllegalAccessException {
@@ -257,6 +286,6 @@ final class TokenEngineTest {
         return DENIED.equals(result)
                 || DryRun.refused("Permission denied").equals(result)
                 || (result instanceof Launch launch && DENIED.equals(launch.answer()))
-                || (result instanceof Acls.Issued issued && DENIED.equals(issued.answer()));
+                || (result instanceof Acls.Issued issued && DENIED.equals(issued.response()));
     }
 }

@@ -1,9 +1,5 @@
 package dev.steppe.endtoend;
 
-import java.util.UUID;
-import dev.steppe.keyvalue.AclTables;
-import dev.steppe.model.acl.Secrets;
-import dev.steppe.model.acl.AclToken;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +15,9 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.jobspec.JobDocumentReader;
 import dev.steppe.jobspec.JobReading;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
@@ -43,6 +42,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
@@ -268,7 +268,8 @@ final class NodeOwnerTest {
         try (AgentProcess serving = server(ports.get(1), ports.get(0), "acl { enabled = true }");
                 Machine machine = new Machine(1, "127.0.0.1:" + (ports.get(1) + 1))) {
             assertInstanceOf(GatewayMessage.Accepted.class, machine.request(register("n1", Map.of())));
-            AclToken token = new AclToken(UUID.randomUUID().toString(), Secrets.hash("own"), AclToken.Spec.management(""), 1, 0);
+            AclToken token =
+                    new AclToken(UUID.randomUUID().toString(), Secrets.hash("own"), AclToken.Spec.management(""), 1, 0);
             Command issue = new Command.WriteKeyValues(List.of(AclTables.TOKENS.put(token.accessorId(), token, 0)));
             for (LongFunction<Ask> request : List.<LongFunction<Ask>>of(
                     id -> new GatewayMessage.Submit(id, job(), -1, 0),
