@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param command what is requested of the other region
  * @param tokenHash of the secret of the global token that ordered the stop; empty if there was none
  * @param refusal why the other region has not carried it out; empty if it has not responded
+ * @param wasDenied whether the other region has ever denied the token; a later deletion must not overturn that
  */
-public record StopIntent(StopGlobally command, String tokenHash, String refusal) {
+public record StopIntent(StopGlobally command, String tokenHash, String refusal, boolean wasDenied) {
     /** The region that is to stop a job. */
     public record Key(String region, JobKey job) {
         private static @Nullable Key parse(String text) {
@@ -63,8 +64,8 @@ public record StopIntent(StopGlobally command, String tokenHash, String refusal)
         }
     }
 
-    public StopIntent withRefusal(String newRefusal) {
-        return new StopIntent(command, tokenHash, newRefusal);
+    public StopIntent withRefusal(String newRefusal, boolean isDenial) {
+        return new StopIntent(command, tokenHash, newRefusal, wasDenied || isDenial);
     }
 
     private JsonFields fields() {
@@ -79,7 +80,8 @@ public record StopIntent(StopGlobally command, String tokenHash, String refusal)
                 .put("TimeMs", command.timeMs())
                 .put("FromRegion", command.fromRegion())
                 .put("TokenHash", tokenHash)
-                .put("Refusal", refusal);
+                .put("Refusal", refusal)
+                .put("Denied", wasDenied);
     }
 
     private static StopIntent of(JsonFields fields) {
@@ -91,6 +93,7 @@ public record StopIntent(StopGlobally command, String tokenHash, String refusal)
         return new StopIntent(
                 new StopGlobally(stop, fields.number("Version"), fields.number("TimeMs"), fields.text("FromRegion")),
                 fields.text("TokenHash"),
-                fields.text("Refusal"));
+                fields.text("Refusal"),
+                fields.flag("Denied"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.multiregion;
 
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
@@ -77,7 +78,26 @@ final class MultiregionWatcher implements RolloutWatcher {
         settle(intents);
     }
 
+    /** The strategy is completed once, here, and reaches the other regions in their copies: so all of them agree. */
     private void submitted(Submitted submitted) {
+        Job whole;
+        try {
+            whole = settings.defaults().complete(submitted.job());
+        } catch (IllegalArgumentException wrongMeta) {
+            intentOutbox.send(
+                    new RolloutIntent.Reply(submitted.ticket(), String.valueOf(wrongMeta.getMessage()), "", -1));
+            return;
+        }
+        begin(new Submitted(
+                submitted.ticket(),
+                whole,
+                submitted.sourceHash(),
+                submitted.submitTimeMs(),
+                submitted.checkIndexes(),
+                submitted.isForced()));
+    }
+
+    private void begin(Submitted submitted) {
         Multiregion multiregion = submitted.job().multiregion();
         if (multiregion == null) {
             intentOutbox.send(new RolloutIntent.Reply(

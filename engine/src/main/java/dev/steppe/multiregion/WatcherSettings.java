@@ -1,5 +1,6 @@
 package dev.steppe.multiregion;
 
+import dev.steppe.model.job.StrategyFields;
 import java.util.Map;
 
 /**
@@ -10,8 +11,9 @@ import java.util.Map;
  * @param stallMs stall time of a rollout none of whose groups has a progress deadline, 600,000 by default
  * @param failsUnread whether a region whose stall time has expired fails although it cannot read every region; if false
  *     it waits, because the unread region may be making progress
+ * @param defaults for the fields of the strategy that a job submitted here does not set
  */
-record WatcherSettings(long tickMs, long barrierGraceMs, long stallMs, boolean failsUnread) {
+record WatcherSettings(long tickMs, long barrierGraceMs, long stallMs, boolean failsUnread, StrategyFields defaults) {
     static final WatcherSettings DEFAULT = new WatcherSettings(5_000, 2_000, 600_000, true);
     private static final long TICK_MIN_MS = 100;
 
@@ -24,9 +26,14 @@ record WatcherSettings(long tickMs, long barrierGraceMs, long stallMs, boolean f
         }
     }
 
+    /** Without defaults for the strategy. */
+    WatcherSettings(long tickMs, long barrierGraceMs, long stallMs, boolean failsUnread) {
+        this(tickMs, barrierGraceMs, stallMs, failsUnread, StrategyFields.NONE);
+    }
+
     /**
-     * Reads {@code tickMs}, {@code barrierGraceMs}, {@code stallMs} and {@code onUnreadable} ({@code stay} or
-     * {@code fail}); a missing key has its default, and an unknown key is refused.
+     * Reads {@code tickMs}, {@code barrierGraceMs}, {@code stallMs}, {@code onUnreadable} ({@code stay} or
+     * {@code fail}) and the {@link StrategyFields}; a missing key has its default, and an unknown key is refused.
      */
     static WatcherSettings of(Map<String, String> settings) {
         long tickMs = DEFAULT.tickMs;
@@ -34,6 +41,9 @@ record WatcherSettings(long tickMs, long barrierGraceMs, long stallMs, boolean f
         long stallMs = DEFAULT.stallMs;
         boolean failsUnread = DEFAULT.failsUnread;
         for (Map.Entry<String, String> setting : settings.entrySet()) {
+            if (setting.getKey().startsWith(StrategyFields.SETTING_PREFIX)) {
+                continue;
+            }
             switch (setting.getKey()) {
                 case "tickMs" -> tickMs = number(setting);
                 case "barrierGraceMs" -> barrierGraceMs = number(setting);
@@ -41,10 +51,10 @@ record WatcherSettings(long tickMs, long barrierGraceMs, long stallMs, boolean f
                 case "onUnreadable" -> failsUnread = choice(setting);
                 default ->
                     throw new IllegalArgumentException("the rollout watcher knows no setting '" + setting.getKey()
-                            + "': tickMs, barrierGraceMs, stallMs, onUnreadable");
+                            + "': tickMs, barrierGraceMs, stallMs, onUnreadable, strategy_*");
             }
         }
-        return new WatcherSettings(tickMs, barrierGraceMs, stallMs, failsUnread);
+        return new WatcherSettings(tickMs, barrierGraceMs, stallMs, failsUnread, StrategyFields.defaultsIn(settings));
     }
 
     private static long number(Map.Entry<String, String> setting) {

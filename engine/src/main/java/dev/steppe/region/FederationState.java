@@ -391,7 +391,7 @@ public final class FederationState {
         }
         if (move.verb() == RolloutVerb.DROP) {
             RolloutGrant grant = RolloutGrant.of(newest(), move.job(), move.rolloutId());
-            return grant == null ? "" : grant.tokenHash();
+            return grant == null ? "" : RegionRights.vouched(grant.tokenHash(), newest());
         }
         return move.reason() == StatusReason.OPERATOR ? submissions.operatorOf(move.job()) : "";
     }

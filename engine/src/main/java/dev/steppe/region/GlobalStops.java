@@ -57,13 +57,16 @@ final class GlobalStops {
     /** A drop needs the id of a rollout, but does not compare it. */
     private static final String DROP_ID = "global-stop";
 
+    /** A row as it was read, and the token that the requests of this attempt carry. */
+    private record Attempt(StopIntent.Key key, StopIntent intent, long rowIndex, String token) {}
+
     private final RegionDirectory directory;
     private final PendingRequests requests;
     private final LongSupplier proposalTokens;
     /** When each row is read next, by its stored key. */
     private final DeadlineQueue<String> due = new DeadlineQueue<>();
-    /** The rows whose requests are in flight, by region and sequence number. */
-    private final TreeMap<String, TreeMap<Long, Row<StopIntent.Key, StopIntent>>> attempts = new TreeMap<>();
+    /** The attempts whose requests are in flight, by region and sequence number. */
+    private final TreeMap<String, TreeMap<Long, Attempt>> attempts = new TreeMap<>();
 
     GlobalStops(RegionDirectory directory, PendingRequests requests, LongSupplier proposalTokens) {
         this.directory = directory;
@@ -81,7 +84,7 @@ final class GlobalStops {
         if (current != null && current.spec().multiregion() == null && staged == null) {
             return stop;
         }
-        StopIntent intent = new StopIntent(commandFor(stop, timeMs, view), tokenHash, "");
+        StopIntent intent = new StopIntent(commandFor(stop, timeMs, view), tokenHash, "", false);
         List<Write> writes = new ArrayList<>();
         for (String region : directory.regions()) {
             if (!directory.isOwn(region)) {
@@ -135,73 +138,78 @@ final class GlobalStops {
             StopIntent.Key key = StopIntent.TABLE.keyOf(storedKey);
             Row<StopIntent.Key, StopIntent> row = key == null ? null : StopIntent.readable(view, key);
             if (row != null) {
-                begin(row, nowMs, output);
+                begin(row, view, nowMs, output);
             }
         }
     }
 
-    private void begin(Row<StopIntent.Key, StopIntent> row, long nowMs, FederationOutput output) {
+    private void begin(Row<StopIntent.Key, StopIntent> row, StateView view, long nowMs, FederationOutput output) {
         StopIntent.Key key = row.key();
+        StopIntent intent = row.value();
+        String token = intent.wasDenied() ? intent.tokenHash() : RegionRights.vouched(intent.tokenHash(), view);
+        Attempt attempt = new Attempt(key, intent, row.modifyIndex(), token);
         if (!directory.isKnown(key.region()) || directory.isOwn(key.region())) {
-            finish(row, nowMs, output); // The region has left the federation.
+            finish(attempt, nowMs, output); // The region has left the federation.
         } else if (attemptsAt(key.region()).size() >= ATTEMPTS_MAX_COUNT) {
             schedule(key, nowMs + RETRY_MS);
         } else {
-            send(row, id -> new ViewRequest(id, key.job(), "", row.value().tokenHash()), nowMs, output);
+            send(attempt, id -> new ViewRequest(id, key.job(), "", token), nowMs, output);
         }
     }
 
     /** The response to a request of this class; null if it timed out. */
     void answered(Pending request, @Nullable Response response, long nowMs, FederationOutput output) {
-        Row<StopIntent.Key, StopIntent> row =
-                attemptsAt(request.region).remove(request.request.id().sequence());
-        if (row == null) {
+        Attempt attempt = attemptsAt(request.region).remove(request.request.id().sequence());
+        if (attempt == null) {
             return;
         }
         if (response instanceof ViewResponse seen) {
-            onView(row, seen.view(), nowMs, output);
+            onView(attempt, seen.view(), nowMs, output);
         } else if (response instanceof Denied && request.request instanceof ViewRequest) {
             // Only a region at our level denies, and it confirms a stop that leaves it nothing to do.
-            request(row, row.value().command(), nowMs, output);
+            request(attempt, attempt.intent.command(), nowMs, output);
         } else if (response instanceof Denied denied) {
-            postpone(row, denied.message(), nowMs, output);
+            retryWith(attempt, attempt.intent.withRefusal(denied.message(), true), nowMs, output);
         } else if (response instanceof CommandResponse done && request.request instanceof CommandRequest sent) {
-            onOutcome(row, sent.command(), done, nowMs, output);
+            onOutcome(attempt, sent.command(), done, nowMs, output);
         } else {
-            schedule(row.key(), nowMs);
+            schedule(attempt.key, nowMs);
         }
     }
 
-    private void onView(Row<StopIntent.Key, StopIntent> row, RegionView view, long nowMs, FederationOutput output) {
-        StopGlobally command = row.value().command();
+    private void onView(Attempt attempt, RegionView view, long nowMs, FederationOutput output) {
+        StopGlobally command = attempt.intent.command();
         boolean isRunning = view.stagedVersion() >= 0 || (!view.regions().isEmpty() && !view.stopped());
         if (!isRunning && (view.regions().isEmpty() || !command.stop().purge())) {
-            finish(row, nowMs, output);
+            finish(attempt, nowMs, output);
         } else if (ApplyRule.STOPS_GLOBALLY.holdsAt(view.level())) {
-            request(row, command, nowMs, output);
+            request(attempt, command, nowMs, output);
         } else if (isRunning) {
-            dropInOlderBuild(row, view, nowMs, output);
+            dropInOlderBuild(attempt, view, nowMs, output);
         } else {
-            postpone(row, "the job is stopped, but an older build has to be told to purge it directly", nowMs, output);
+            postpone(
+                    attempt,
+                    "the job is stopped, but an older build has to be told to purge it directly",
+                    nowMs,
+                    output);
         }
     }
 
     /** Level 1 can stop a job as if a new version had dropped the region. It does not know the time of a version. */
-    private void dropInOlderBuild(
-            Row<StopIntent.Key, StopIntent> row, RegionView view, long nowMs, FederationOutput output) {
+    private void dropInOlderBuild(Attempt attempt, RegionView view, long nowMs, FederationOutput output) {
         Deployment newest = view.deployment();
         RolloutMembership rollout = newest == null ? null : newest.membership();
         boolean isNewer = newest != null
                 && newest.status() != DeploymentStatus.CANCELLED
-                && newest.version().jobVersion() > row.value().command().version();
+                && newest.version().jobVersion() > attempt.intent.command().version();
         if (isNewer && rollout != null && rollout.regions().contains(directory.own())) {
             if (view.stagedVersion() < 0) {
-                finish(row, nowMs, output);
+                finish(attempt, nowMs, output);
             } else {
-                postpone(row, LATER_IS_STAGED, nowMs, output);
+                postpone(attempt, LATER_IS_STAGED, nowMs, output);
             }
         } else if (isNewer || !ApplyRule.ROLLOUTS_HAVE_STRATEGIES.holdsAt(view.level())) {
-            postpone(row, "an older build has to be told to stop the job directly", nowMs, output);
+            postpone(attempt, "an older build has to be told to stop the job directly", nowMs, output);
         } else {
             Command drop = new Command.MoveRollout(
                     RolloutVerb.DROP,
@@ -210,50 +218,46 @@ final class GlobalStops {
                     view.highestVersion() + 1,
                     StatusReason.NONE,
                     directory.own());
-            request(row, drop, nowMs, output);
+            request(attempt, drop, nowMs, output);
         }
     }
 
     private void onOutcome(
-            Row<StopIntent.Key, StopIntent> row,
-            Command sent,
-            CommandResponse response,
-            long nowMs,
-            FederationOutput output) {
+            Attempt attempt, Command sent, CommandResponse response, long nowMs, FederationOutput output) {
         if (response.outcome() == VerbOutcome.REFUSED) {
-            postpone(row, response.detail(), nowMs, output);
+            postpone(attempt, response.detail(), nowMs, output);
         } else if (sent instanceof StopGlobally && response.outcome() != VerbOutcome.UNKNOWN) {
-            finish(row, nowMs, output);
+            finish(attempt, nowMs, output);
         } else {
-            schedule(row.key(), response.outcome() == VerbOutcome.APPLIED ? nowMs : nowMs + RETRY_MS);
+            schedule(attempt.key, response.outcome() == VerbOutcome.APPLIED ? nowMs : nowMs + RETRY_MS);
         }
     }
 
-    private void request(Row<StopIntent.Key, StopIntent> row, Command command, long nowMs, FederationOutput output) {
-        send(row, id -> new CommandRequest(id, command, row.value().tokenHash()), nowMs, output);
+    private void request(Attempt attempt, Command command, long nowMs, FederationOutput output) {
+        send(attempt, id -> new CommandRequest(id, command, attempt.token), nowMs, output);
     }
 
-    private void send(
-            Row<StopIntent.Key, StopIntent> row,
-            Function<RequestId, Request> message,
-            long nowMs,
-            FederationOutput output) {
-        String region = row.key().region();
+    private void send(Attempt attempt, Function<RequestId, Request> message, long nowMs, FederationOutput output) {
+        String region = attempt.key.region();
         Pending request = requests.open(region, INTENT_ID, false, message, nowMs, output);
-        attemptsAt(region).put(request.request.id().sequence(), row);
+        attemptsAt(region).put(request.request.id().sequence(), attempt);
     }
 
     /** The row is read again later, in case the deletion is lost. A newer stop of the job fails its condition. */
-    private void finish(Row<StopIntent.Key, StopIntent> row, long nowMs, FederationOutput output) {
-        write(StopIntent.TABLE.delete(row.key(), row.modifyIndex()), output);
-        schedule(row.key(), nowMs + RETRY_MS);
+    private void finish(Attempt attempt, long nowMs, FederationOutput output) {
+        write(StopIntent.TABLE.delete(attempt.key, attempt.rowIndex), output);
+        schedule(attempt.key, nowMs + RETRY_MS);
     }
 
-    private void postpone(Row<StopIntent.Key, StopIntent> row, String refusal, long nowMs, FederationOutput output) {
-        if (!refusal.equals(row.value().refusal())) {
-            write(StopIntent.TABLE.put(row.key(), row.value().withRefusal(refusal), row.modifyIndex()), output);
+    private void postpone(Attempt attempt, String refusal, long nowMs, FederationOutput output) {
+        retryWith(attempt, attempt.intent.withRefusal(refusal, false), nowMs, output);
+    }
+
+    private void retryWith(Attempt attempt, StopIntent refused, long nowMs, FederationOutput output) {
+        if (!refused.equals(attempt.intent)) {
+            write(StopIntent.TABLE.put(attempt.key, refused, attempt.rowIndex), output);
         }
-        schedule(row.key(), nowMs + RETRY_MS);
+        schedule(attempt.key, nowMs + RETRY_MS);
     }
 
     private void write(Write write, FederationOutput output) {
@@ -264,7 +268,7 @@ final class GlobalStops {
         due.set(StopIntent.TABLE.storedKey(key), dueMs);
     }
 
-    private Map<Long, Row<StopIntent.Key, StopIntent>> attemptsAt(String region) {
+    private Map<Long, Attempt> attemptsAt(String region) {
         return attempts.computeIfAbsent(region, unused -> new TreeMap<>());
     }
 }

@@ -58,6 +58,9 @@ public sealed interface RegionMessage {
 
     /** A request about a job, which a region with ACLs checks by {@link RegionRights}. */
     sealed interface JobRequest extends Request {
+        /** In place of the hash: the sender had checked the token, which has been deleted there since. */
+        String DELETED_TOKEN = "deleted";
+
         /** The hash of the secret of the global token that has caused the request; empty if there is none. */
         String tokenHash();
     }

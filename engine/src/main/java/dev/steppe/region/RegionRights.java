@@ -33,6 +33,14 @@ import org.jspecify.annotations.Nullable;
 record RegionRights(String from, String tokenHash, StateView view, long wallTimeMs) {
     private static final String NOTHING_GRANTED = "the region has no part in a rollout that was staged here";
 
+    /** What the region of {@code view} sends with a stop for a token that it checked earlier. */
+    static String vouched(String tokenHash, StateView view) {
+        boolean isDeleted = !tokenHash.isEmpty()
+                && AclTables.marker(view) != null
+                && AclTables.rightsOfHash(view, tokenHash).token() == null;
+        return isDeleted ? JobRequest.DELETED_TOKEN : tokenHash;
+    }
+
     String denial(JobRequest request) {
         if (request instanceof ViewRequest look) {
             return lookDenial(look);
@@ -76,7 +84,8 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
 
     /**
      * A stop may arrive long after its sender has checked the token. Expiry therefore does not count, and once the
-     * token is deleted, the word of a region that shares the job suffices.
+     * sender has lost the token too, the word of a region that shares the job suffices. A token that only this region
+     * lacks may have been revoked here.
      */
     private String stopDenial(JobKey job, boolean isPurged, Predicate<Rights> isSufficient) {
         JobVersion current = view.job(job);
@@ -84,9 +93,9 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
         if (!isLeft && view.staged(job) == null) {
             return "";
         }
-        Rights rights = AclTables.rightsOfHash(view, tokenHash);
-        boolean isDeleted = !tokenHash.isEmpty() && rights.token() == null;
-        return isDeleted && sharesJob(job) ? "" : denial(rights, isSufficient);
+        return tokenHash.equals(JobRequest.DELETED_TOKEN) && sharesJob(job)
+                ? ""
+                : denial(AclTables.rightsOfHash(view, tokenHash), isSufficient);
     }
 
     private String tokenDenial(Predicate<Rights> isSufficient) {
@@ -101,9 +110,9 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
             return "the token has expired";
         }
         if (!TokenRules.isGlobal(rights)) {
-            return "the token is not a global token there; it was revoked, or has not been replicated yet";
+            return "the token was deleted or has not been replicated yet";
         }
-        return isSufficient.test(rights) ? "" : "the policies of the token do not allow it there";
+        return isSufficient.test(rights) ? "" : "the policies of the token do not allow it";
     }
 
     /** Whether the sender is a region of the current or a staged version, or has coordinated the newest rollout. */

@@ -2,16 +2,20 @@ package dev.steppe.multiregion;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.region.FederationOutput.Effect;
+import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.RegionMessageCodec;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
@@ -34,6 +38,9 @@ final class RolloutWorld {
 
     final WorldChecks checks;
     final TreeMap<Long, Effect> responses = new TreeMap<>();
+    /** Of the global token with which operators act; empty for none. */
+    String tokenHash = "";
+
     private final TreeMap<String, WorldRegion> regions = new TreeMap<>();
     private final List<Runnable> bag = new ArrayList<>();
     private final RegionMessageCodec codec = new RegionMessageCodec();
@@ -89,7 +96,10 @@ final class RolloutWorld {
             responses.put(token, new Effect.Unknown(token, "no leader"));
             return token;
         }
-        region.leader.federation.submit(token, job, nowMs, region.leader.output);
+        region.leader.federation.submit(
+                token,
+                new FederationState.Submission(job, nowMs, Collections.emptySortedMap(), false, Opaque.NONE, tokenHash),
+                region.leader.output);
         carryOut(region, region.leader);
         return token;
     }
@@ -98,9 +108,38 @@ final class RolloutWorld {
     long command(String name, String verb, SortedMap<String, String> arguments) {
         WorldRegion region = region(name);
         long token = ++lastClientToken;
-        region.leader.federation.command(token, WorldJobs.APP, verb, arguments, region.leader.output);
+        region.leader.federation.command(
+                token,
+                new FederationState.OperatorRequest(WorldJobs.APP, verb, arguments, tokenHash),
+                region.leader.output);
         carryOut(region, region.leader);
         return token;
+    }
+
+    /** Records a stop in all regions at the leader of {@code name}, whose wall clock is off by {@code skewMs}. */
+    void stopEverywhere(String name, boolean purge, long skewMs) {
+        WorldRegion region = region(name);
+        Command.DeregisterJob stop = new Command.DeregisterJob(WorldJobs.APP, purge, 0, false);
+        apply(region, region.leader.federation.globalStop(stop, nowMs + skewMs, tokenHash, region.view()), region.term);
+        region.leader.federation.stopRecorded(WorldJobs.APP, region.view());
+        nowMs++;
+    }
+
+    /** Makes {@code name} enforce ACLs, if it has any. */
+    void enforceAcls(String name) {
+        FederationState.Acls acls = new FederationState.Acls(view -> AclTables.marker(view) != null, this::nowMs);
+        region(name).servers.forEach(server -> server.federation.use(acls));
+    }
+
+    /** Applies {@code command} in {@code name} at once. */
+    void apply(String name, Command command) {
+        apply(region(name), command, region(name).term);
+    }
+
+    /** Runs steps until {@code durationMs} have passed. */
+    void runFor(long durationMs) {
+        long untilMs = nowMs + durationMs;
+        runUntil("waited", () -> nowMs >= untilMs);
     }
 
     /** Proposes {@code command} in {@code name}, as an operator or a leader task would. */
@@ -319,6 +358,8 @@ final class RolloutWorld {
                 responses.put(volume.clientToken(), volume);
             } else if (effect instanceof Effect.Refused refused) {
                 responses.put(refused.clientToken(), refused);
+            } else if (effect instanceof Effect.Denied denied) {
+                responses.put(denied.clientToken(), denied);
             } else if (effect instanceof Effect.Reported reported) {
                 responses.put(reported.clientToken(), reported);
             } else if (effect instanceof Effect.Unknown unknown) {

@@ -201,7 +201,8 @@ public abstract class CommandGroup implements Runnable {
                 RolloutVerbCommand.Resume.class,
                 RolloutVerbCommand.Release.class,
                 RolloutRetryCommand.class,
-                RolloutVerbCommand.Abort.class
+                RolloutVerbCommand.Abort.class,
+                RolloutStopsCommand.class
             })
     public static final class Rollouts extends CommandGroup {}
 }

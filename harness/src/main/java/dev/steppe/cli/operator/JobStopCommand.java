@@ -43,6 +43,7 @@ final class JobStopCommand extends ChangeCommand {
         }
         JsonNode written =
                 agent.delete("/v1/job/" + AgentClient.encoded(job) + "?purge=" + isPurged + "&global=" + isGlobal);
+        warn(written);
         return followEvaluation(
                 agent,
                 ApiJson.read(written, ApiJob.Changed.class).evalId(),

@@ -15,6 +15,7 @@ import dev.steppe.agent.state.Region.Done;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.command.Command;
 import dev.steppe.model.acl.Capability;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 
 /** The route that stops or purges a job, in one region or in all of its regions. */
 final class JobStopRoute {
@@ -34,16 +36,24 @@ final class JobStopRoute {
 
     private JobStopRoute() {}
 
-    static Route route() {
-        return Route.write("DELETE", "/v1/job/{job}", "stops a job", ApiJob.Changed.class, JobStopRoute::stop)
+    static Route route(LongSupplier wallClock) {
+        return Route.write(
+                        "DELETE", "/v1/job/{job}", "stops a job", ApiJob.Changed.class, call -> stop(call, wallClock))
                 .needs(RULE)
                 .with("purge", "global", "eval_priority", "no_shutdown_delay");
     }
 
-    private static CompletionStage<Written> stop(Call call) {
+    private static CompletionStage<Written> stop(Call call, LongSupplier wallClock) {
         JobKey key = call.job();
         RegionState state = call.region().feed().state();
         JobVersion row = new JobWriter(state.rows()).newest(key);
+        boolean concernsOthers = call.query().flag("global")
+                && (row == null
+                        ? call.regions().allNames().size() > 1
+                        : row.spec().multiregion() != null);
+        if (concernsOthers && state.view().follows(ApplyRule.STOPS_GLOBALLY)) {
+            return GlobalStopRoutes.stop(call, withOptions(key, call.query()), wallClock.getAsLong());
+        }
         if (row == null) {
             return CompletableFuture.completedFuture(
                     JobWrites.unchanged(0, Math.max(1, state.view().index())));
@@ -51,7 +61,7 @@ final class JobStopRoute {
         Command command = deregistration(key, call.query());
         Multiregion multiregion = row.spec().multiregion();
         CompletionStage<Done> stopped = call.region().propose(command);
-        if (multiregion != null && call.query().flag("global")) {
+        if (multiregion != null && concernsOthers) {
             stopped = stopped.thenCombine(stopElsewhere(call, multiregion, command), (done, others) -> done);
         }
         return stopped.thenApply(done -> JobWrites.written(call.region(), key, done, done.evaluationOf(key)));
@@ -59,16 +69,19 @@ final class JobStopRoute {
 
     /** The oldest command that has the options of the request, so that it works while servers are replaced. */
     private static Command deregistration(JobKey key, Query query) {
-        int priority = JobWrites.priority("eval_priority", query.number("eval_priority", 0, "Invalid eval_priority"));
-        boolean isPurged = query.flag("purge");
-        boolean skipsDelay = query.flag("no_shutdown_delay");
-        if (skipsDelay || (priority != 0 && !isPurged)) {
-            return new Command.DeregisterJob(key, isPurged, priority, skipsDelay);
+        Command.DeregisterJob stop = withOptions(key, query);
+        if (stop.noShutdownDelay() || (stop.evalPriority() != 0 && !stop.purge())) {
+            return stop;
         }
-        return isPurged ? new Command.PurgeJob(key, priority) : new Command.StopJob(key);
+        return stop.purge() ? new Command.PurgeJob(key, stop.evalPriority()) : new Command.StopJob(key);
     }
 
-    /** Stops the job in the other regions that have it. */
+    private static Command.DeregisterJob withOptions(JobKey key, Query query) {
+        int priority = JobWrites.priority("eval_priority", query.number("eval_priority", 0, "Invalid eval_priority"));
+        return new Command.DeregisterJob(key, query.flag("purge"), priority, query.flag("no_shutdown_delay"));
+    }
+
+    /** Tries once to stop the job in the other regions that have it: a region at level 1 cannot record the stop. */
     private static CompletionStage<List<Done>> stopElsewhere(Call call, Multiregion multiregion, Command command) {
         CompletionStage<List<Done>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (String name : multiregion.regionNames()) {

@@ -102,7 +102,7 @@ final class JobWrites {
         return Stream.of(
                         submissions(),
                         changes(),
-                        List.of(JobStopRoute.route(), GlobalStopRoutes.list()),
+                        List.of(JobStopRoute.route(wallClock), GlobalStopRoutes.list()),
                         new ChildRoutes(wallClock).routes(),
                         new TagRoutes(wallClock).routes())
                 .flatMap(List::stream)
