@@ -252,7 +252,9 @@ public final class GatewayCodec {
             encodeRequest(relayed.request(), buffer);
         } else if (request instanceof OfServer ofServer) {
             encodeRequestOfServer(ofServer);
-        } else if (!DiskCodecs.put(request, writer) && !VariableCodecs.put(request, writer)) {
+        } else if (!DiskCodecs.put(request, writer)
+                && !RightsCodecs.put(request, writer)
+                && !VariableCodecs.put(request, writer)) {
             throw Invariant.broken("a request that has no codec", request.toString());
         }
     }
@@ -326,7 +328,9 @@ public final class GatewayCodec {
         } else if (response instanceof GatewayMessage.RelayedResponse relayed) {
             writer.u8(RELAYED_RESPONSE).i64(relayed.requestId());
             encodeResponse(relayed.response(), buffer);
-        } else if (!DiskCodecs.put(response, writer) && !VariableCodecs.put(response, writer)) {
+        } else if (!DiskCodecs.put(response, writer)
+                && !RightsCodecs.put(response, writer)
+                && !VariableCodecs.put(response, writer)) {
             throw Invariant.broken("an answer that has no codec", response.toString());
         }
     }
@@ -408,6 +412,7 @@ public final class GatewayCodec {
             case READ_ALLOCATION_STATES -> new ReadAllocationStates(requestId, reader.text());
             case READ_PREDECESSORS ->
                 new GatewayMessage.ReadPredecessors(requestId, BasicCodecs.ALLOCATION_ID.take(reader));
+            case RightsCodecs.READ_RIGHTS -> new GatewayMessage.ReadRights(requestId, reader.text());
             case READ_DISKS -> DiskCodecs.request(requestId, reader);
             case RELAYED ->
                 new GatewayMessage.Relayed(
@@ -508,6 +513,7 @@ public final class GatewayCodec {
             case ALLOCATION_STATES ->
                 new AllocationStates(requestId, STATES.take(reader), STOPPED_IDS.take(reader), reader.flag());
             case PREDECESSORS -> new GatewayMessage.Predecessors(requestId, DiskCodecs.PREDECESSORS.take(reader));
+            case RightsCodecs.TOKEN_RIGHTS -> RightsCodecs.response(requestId, reader);
             case DISKS -> DiskCodecs.response(requestId, reader);
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());
             case SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer));

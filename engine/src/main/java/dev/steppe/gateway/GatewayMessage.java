@@ -254,6 +254,24 @@ public sealed interface GatewayMessage {
     }
 
     /**
+     * Requests the rights of a token, for the API of a client's agent. Answered {@link TokenRights}; older servers
+     * refuse it.
+     *
+     * @param secretHash empty for the rights of a request without a token
+     */
+    @Internal
+    record ReadRights(long requestId, String secretHash) implements Ask {}
+
+    /** The encoded rows of a token, empty if there is none, and of the policies that apply. */
+    @Internal
+    record TokenRights(long requestId, boolean hasAcls, Opaque token, List<Opaque> policies) implements Answer {
+        /** Takes an ordered copy. */
+        public TokenRights {
+            policies = List.copyOf(policies);
+        }
+    }
+
+    /**
      * Requests the variables that the tasks of an allocation may read. Answered {@link Variables}; refused unless the
      * allocation is on the machine of the client.
      *

@@ -217,6 +217,9 @@ public final class LeaderRequests {
         if (OlderPeers.lacksNonVoters(request, link.peerLevel())) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "knows no non-voting servers");
         }
+        if (request instanceof GatewayMessage.ReadRights && link.peerVersion() == 0) {
+            return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "has no tokens");
+        }
         return lengthBytes <= link.frameMaxBytes()
                 ? null
                 : Refusal.of(RefusalCode.REQUEST_TOO_LARGE, lengthBytes, link.frameMaxBytes());

@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
+import dev.steppe.access.RightsTransfer;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.CommandRules;
@@ -100,6 +101,8 @@ final class RequestHandler {
             onResponse.accept(EphemeralDisks.predecessors(read, view));
         } else if (message instanceof GatewayMessage.ReadDisks read) {
             onResponse.accept(EphemeralDisks.disks(read, view, tasks.forcedCollectionIndex()));
+        } else if (message instanceof GatewayMessage.ReadRights read) {
+            onResponse.accept(RightsTransfer.respond(read, view));
         } else if (message instanceof GatewayMessage.ReadSpec read) {
             onResponse.accept(Assignments.spec(read, view));
         } else if (proposals.isFull() || reports.isFull() || taskStates.isFull()) {

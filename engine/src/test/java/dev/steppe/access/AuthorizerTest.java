@@ -45,6 +45,7 @@ final class AuthorizerTest {
             "ReadSpec",
             "ReadShutdown",
             "ReadDisks",
+            "ReadRights",
             "ReadPredecessors",
             "ReadAllocationStates",
             "RegisterNodes",

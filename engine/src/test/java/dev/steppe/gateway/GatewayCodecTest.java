@@ -9,6 +9,7 @@ import dev.steppe.codec.AnyRecords;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
@@ -160,6 +161,18 @@ final class GatewayCodecTest {
                         "011f0700000000000000020204020204023512"),
                 messages.stream().map(this::hex).toList());
         for (GatewayMessage message : messages) {
+            byte[] bytes = bytes(message);
+            assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
+        }
+    }
+
+    @Example
+    void keepsTheFormOfMessagesAboutRights() throws MalformedBytes {
+        GatewayMessage read = new GatewayMessage.ReadRights(7, "h");
+        GatewayMessage rights = new GatewayMessage.TokenRights(7, true, Opaque.of("t"), List.of(Opaque.of("p")));
+        assertEquals("015a07000000000000000268", hex(read));
+        assertEquals("01dc0700000000000000010274020270", hex(rights));
+        for (GatewayMessage message : List.of(read, rights)) {
             byte[] bytes = bytes(message);
             assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
         }

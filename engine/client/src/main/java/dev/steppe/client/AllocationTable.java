@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,10 @@ final class AllocationTable {
     private final ContactWatch contact;
     private final GroupSettingsCache settingsCache = new GroupSettingsCache();
     private final Map<AllocationId, AllocationRunner> runners = new LinkedHashMap<>();
+
+    /** What the runners run, for other threads. */
+    private final Map<AllocationId, AssignedAllocation> published = new ConcurrentHashMap<>();
+
     private final Map<AllocationId, Reported> reported = new HashMap<>();
     private final Set<AllocationId> forgotten = new HashSet<>();
     /** Those whose record is outdated or missing. */
@@ -80,6 +85,7 @@ final class AllocationTable {
                 AllocationRunner runner = runner(assignment, stored.progress());
                 runner.restored();
                 runners.put(assignment.id(), runner);
+                published.put(assignment.id(), assignment);
                 parts.loop().execute(() -> store(runner));
             }
         }
@@ -135,6 +141,7 @@ final class AllocationTable {
             return;
         }
         collector.remove(allocation.id());
+        published.put(allocation.id(), allocation);
         save(allocation.id(), () -> store.save(allocation));
         if (known != null) {
             known.update(allocation);
@@ -344,6 +351,7 @@ final class AllocationTable {
     /** The record goes last: a client that dies meanwhile finds it, and deletes the rest. */
     private CompletableFuture<Void> delete(AllocationId id) {
         runners.remove(id);
+        published.remove(id);
         reported.remove(id);
         damaged.remove(id);
         collector.remove(id);
@@ -469,6 +477,12 @@ final class AllocationTable {
 
     AssignedAllocation assigned(AllocationId id) throws OperatingFault {
         return known(id).allocation();
+    }
+
+    /** Any thread. */
+    @Nullable
+    AssignedAllocation findAssigned(AllocationId id) {
+        return published.get(id);
     }
 
     List<CheckResult> checks(AllocationId id) throws OperatingFault {

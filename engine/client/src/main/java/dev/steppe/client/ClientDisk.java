@@ -69,6 +69,14 @@ public final class ClientDisk {
                         disks.awaited().stream().anyMatch(disk -> disk.client().equals(Long.toString(clientId))));
     }
 
+    /** The same for a replacement on any node. */
+    public CompletionStage<Boolean> isAwaited(AllocationId id) {
+        return parts.servers()
+                .disks()
+                .disks(List.of(id))
+                .thenApply(disks -> !disks.awaited().isEmpty());
+    }
+
     /**
      * Writes the data of an ended allocation as a tar, on a thread that nothing else waits for.
      *

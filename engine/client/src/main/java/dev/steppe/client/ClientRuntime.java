@@ -300,6 +300,12 @@ public final class ClientRuntime implements AutoCloseable {
         return call(() -> allocations.assigned(id));
     }
 
+    /** The same without waiting; null if this client does not have the allocation. */
+    @Internal
+    public @Nullable AssignedAllocation findAssigned(AllocationId id) {
+        return allocations.findAssigned(id);
+    }
+
     /** Runs a command beside a task; see {@link RunningTask#exec}. */
     public CompletionStage<ExecSession> exec(AllocationId id, String task, ExecCommand command, ExecOutput output) {
         if (config.settings().isRemoteExecDisabled()) {

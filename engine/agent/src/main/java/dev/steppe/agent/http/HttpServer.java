@@ -102,6 +102,11 @@ public interface HttpServer extends AutoCloseable {
             return "";
         }
 
+        /** Whether the sender has shown the certificate of a server. It may be forwarding the request of a user. */
+        default boolean isFromServer() {
+            return false;
+        }
+
         /** Whether the client requested a WebSocket. */
         boolean isUpgrade();
 

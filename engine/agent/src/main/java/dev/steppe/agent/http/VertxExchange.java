@@ -216,6 +216,11 @@ final class VertxExchange implements Exchange, Stream {
     }
 
     @Override
+    public boolean isFromServer() {
+        return request.isSSL() && !lacksCertificate && Principal.SERVER.equals(HttpTls.principal(request.connection()));
+    }
+
+    @Override
     public String certificateSubject() {
         try {
             return request.isSSL() ? request.sslSession().getPeerPrincipal().getName() : "";

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class AgentProcess implements AutoCloseable {
         List<MachineClient> machines = ownClient == null ? List.of() : List.of(ownClient.machine());
         RegionAccess access = ownServer != null
                 ? ownServer.access(machines)
-                : new ClientAccess(started.region(), machines.get(0), placesOfClient(started));
+                : new ClientAccess(started.region(), Objects.requireNonNull(ownClient), placesOfClient(started));
         ApiOptions options = new ApiOptions(
                 started.tls(),
                 CertificateWatch.of(certificates(started), world.wallClock()::time),

@@ -2,12 +2,15 @@ package dev.steppe.agent.process;
 
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.state.RemoteRights;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
+import dev.steppe.client.AssignedAllocation;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateStore;
@@ -18,9 +21,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A region of which only a client runs in this process: it knows its own allocations, and no state. Any thread. */
-record ClientAccess(String region, MachineClient machine, Places places, StateView view) implements RegionAccess {
-    ClientAccess(String region, MachineClient machine, Places places) {
-        this(region, machine, places, new StateStore().view());
+record ClientAccess(String region, MachineClient machine, RemoteRights remoteRights, Places places, StateView view) implements RegionAccess {
+    ClientAccess(String region, ClientRole client, Places places) { this(region, client.machine(), client.rights(), places, new StateStore().view());
     }
 
     @Override
@@ -66,6 +68,18 @@ record ClientAccess(String region, MachineClient machine, Places places, StateVi
     @Override
     public @Nullable NodeClient clientOf(AllocationId id) {
         return machine.latest(id) == null ? null : machine;
+    }
+
+    @Override
+    public @Nullable String namespaceOf(AllocationId id) {
+        AssignedAllocation allocation = machine.runtime().findAssigned(id);
+        return allocation == null ? null : allocation.slot().job().namespace();
+    }
+
+    @Override
+    public @Nullable TaskGroup groupOf(AllocationId id) {
+        AssignedAllocation allocation = machine.runtime().findAssigned(id);
+        return allocation == null ? null : allocation.group();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.steppe.agent.process;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.HostAddress;
 import dev.steppe.agent.state.NodeClient;
+import dev.steppe.agent.state.RemoteRights;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.client.link.GatewayClient;
@@ -32,11 +33,13 @@ final class ClientRole implements AutoCloseable {
     private static final long TIMEOUT_MS = 30_000;
 
     private final MachineClient machine;
+    private final RemoteRights rights;
     private final TcpLoops loops;
     private final AgentHost host;
 
-    private ClientRole(MachineClient machine, TcpLoops loops, AgentHost host) {
+    private ClientRole(MachineClient machine, RemoteRights rights, TcpLoops loops, AgentHost host) {
         this.machine = machine;
+        this.rights = rights;
         this.loops = loops;
         this.host = host;
     }
@@ -83,7 +86,8 @@ final class ClientRole implements AutoCloseable {
                     session);
             AgentHost host = AgentHost.start(
                     "client", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), List.of(servers, session));
-            return new ClientRole(machine, loops, host);
+            return new ClientRole(
+                    machine, new RemoteRights(servers, world.clock(), directory.resolve("acl-enabled")), loops, host);
         } catch (OperatingFault | RuntimeException fault) {
             loops.close();
             throw fault;
@@ -131,6 +135,10 @@ final class ClientRole implements AutoCloseable {
 
     MachineClient machine() {
         return machine;
+    }
+
+    RemoteRights rights() {
+        return rights;
     }
 
     /** Whether the servers know this machine. */

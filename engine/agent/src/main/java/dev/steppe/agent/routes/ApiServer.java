@@ -119,7 +119,7 @@ public final class ApiServer implements AutoCloseable {
         tls = options.tls() == null ? null : new HttpTls(options.tls(), options.clientCertificates());
         certificateCheck = new ClientCertificateCheck(options.clientCertificates());
         certificates = options.certificates();
-        tokens = new TokenCheck(options.acl(), wallClock);
+        tokens = new TokenCheck(options.acl(), accesses, wallClock, feeds);
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
         forwarder = Forwarder.start(loops, tls);
         forwarding = new Forwarding(
@@ -281,6 +281,10 @@ public final class ApiServer implements AutoCloseable {
     }
 
     private void handle(Region own, Request request, Exchange exchange) {
+        handle(own, request, exchange, false);
+    }
+
+    private void handle(Region own, Request request, Exchange exchange, boolean isLookedUp) {
         try {
             requireAllowed(request);
             RouteTable.Match match = routes.find(request.method(), request.path());
@@ -308,6 +312,11 @@ public final class ApiServer implements AutoCloseable {
                 return;
             }
             Region target = region.isEmpty() ? own : regions.named(region);
+            CompletionStage<Void> lookUp = isLookedUp ? null : tokens.lookUp(route, target, request);
+            if (lookUp != null) {
+                handleAfter(lookUp, own, request, exchange);
+                return;
+            }
             Call call = new Call(
                     target,
                     regions,
@@ -316,21 +325,32 @@ public final class ApiServer implements AutoCloseable {
                     request.body(),
                     route.inputs(),
                     passed.options(),
-                    tokens.caller(route, target, request.secret()));
+                    tokens.caller(route, target, request, exchange));
             certificateCheck.require(request, call.rights());
             call.authorize(target.access().view());
             Admitted admitted = new Admitted(route, call, passed.warnings(), request);
-            if (needsReceipt(admitted)) {
-                repeatedWrites.once(target, request, exchange, collector -> serve(admitted, collector, false));
+            Exchange guarded = tokens.guard(route, call, exchange);
+if (needsReceipt(admitted)) {
+                repeatedWrites.once(target, request, guarded, collector -> serve(admitted, collector, false));
             } else {
-                serve(admitted, exchange, route.method().equals("GET"));
+                serve(admitted, guarded, route.method().equals("GET"));
             }
         } catch (RuntimeException | StackOverflowError fault) {
             exchange.respond(Responses.refusal(fault));
         }
     }
 
-    /** A request that its route's rule has admitted in a region of this process. */
+    private void handleAfter(CompletionStage<Void> lookUp, Region own, Request request, Exchange exchange) {
+lookUp.whenComplete((unused, fault) -> {
+if (fault == null) {
+compute(executorFor(request), List.of(exchange), () -> handle(own, request, exchange, true));
+} else {
+exchange.respond(Responses.refusal(fault));
+}
+});
+}
+
+/** A request that its route's rule has admitted in a region of this process. */
     private record Admitted(Route route, Call call, List<String> warnings, Request request) {}
 
     /** A caller without rights must not fill the log. Its writes, a bootstrap or a login, succeed only once anyway. */

@@ -17,12 +17,14 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.client.ClientDisk;
 import dev.steppe.client.ClientDisk.Obstacle;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.StateView;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -43,6 +45,8 @@ final class DiskRoutes {
     private static final System.Logger LOG = System.getLogger(DiskRoutes.class.getName());
     /** Snapshots that are sent at a time; each has a thread. */
     private static final int SNAPSHOTS_MAX = 32;
+
+    private static final Rule READER = TaskRoutes.rule(Capability.READ_FS);
 
     private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
 
@@ -65,7 +69,7 @@ final class DiskRoutes {
                         List.of(),
                         void.class,
                         new Route.Streaming(this::snapshot))
-                .needs(TaskRoutes.rule(Capability.READ_FS));
+                .needs(READER.or(DiskRoutes::isOfThisAgent));
         // The libraries of Nomad collect by GET.
         return List.of(node, byGet(node), allocation, byGet(allocation), snapshot);
     }
@@ -117,19 +121,41 @@ final class DiskRoutes {
         };
     }
 
+    /**
+     * The client of a replacement has no token. It addresses the agent that has the data, where {@link #mayTake}
+     * decides.
+     */
+    private static boolean isOfThisAgent(Call call, StateView view) {
+        AllocationId id = call.region().ids().allocation(call.path("id"));
+        return id != null && call.region().access().clientOf(id) != null;
+    }
+
+    /** Without TLS, which is possible on loopback only, the client of the replacement cannot be told from others. */
+    private static CompletionStage<Boolean> mayTake(
+            Call call, @Nullable Principal sender, ClientDisk disk, AllocationId id) {
+        if (sender != null) {
+            return disk.isAwaitedBy(id, sender.clientId());
+        }
+        if (call.rights().isManagement()
+                || call.caller().isServer()
+                || READER.allows(call, call.region().access().view())) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return call.regions().isSecured() ? CompletableFuture.completedFuture(false) : disk.isAwaited(id);
+    }
+
     private void snapshot(Call call, HttpServer.Exchange exchange) {
         AllocationId id = call.region().ids().allocation(call.path("id"));
         NodeClient client = id == null ? null : call.region().access().clientOf(id);
         if (id == null || client == null) {
             throw refusal(Obstacle.UNKNOWN);
-        } else if (!snapshots.tryAcquire()) {
-            throw new RequestRefused(UNAVAILABLE, "the node sends " + SNAPSHOTS_MAX + " snapshots already: try again");
         }
         ClientDisk disk = client.runtime().disk();
+        CompletionStage<Boolean> isAllowed = mayTake(call, exchange.client(), disk, id);
+        if (!snapshots.tryAcquire()) {
+            throw new RequestRefused(UNAVAILABLE, "the node sends " + SNAPSHOTS_MAX + " snapshots already: try again");
+        }
         Body body = new Body(exchange);
-        Principal sender = exchange.client();
-        CompletionStage<Boolean> isAllowed =
-                sender == null ? CompletableFuture.completedFuture(true) : disk.isAwaitedBy(id, sender.clientId());
         isAllowed
                 .thenCompose(allowed -> {
                     if (!allowed) {

@@ -20,15 +20,20 @@ import dev.steppe.agent.routing.Rule;
 import dev.steppe.client.AssignedAllocation;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.jobspec.TaskAction;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** The routes that run commands beside tasks: any command, or an action of the job. */
 final class ExecRoute {
@@ -39,6 +44,9 @@ final class ExecRoute {
     private static final int COMMANDS_MAX = 256;
 
     private static final int THREAD_IDLE_SECONDS = 10;
+
+    /** A command beside a task of any other driver may run as the client does, on the whole machine. */
+    private static final Set<String> CONFINING_DRIVERS = Set.of("exec", "java", "qemu", "docker", "podman");
 
     private final Semaphore free = new Semaphore(COMMANDS_MAX);
     /** A thread for each command that is being written to. */
@@ -63,7 +71,7 @@ final class ExecRoute {
                                         TaskRoutes.target(call),
                                         words(call.query().text("command")),
                                         exchange)))
-                        .needs(Rule.MANAGEMENT),
+                        .needs(rule(call -> call.path("id"))),
                 new Route(
                                 "GET",
                                 ACTION_PATH,
@@ -71,7 +79,25 @@ final class ExecRoute {
                                 List.of("action", "allocID", "group", "task", "command", "tty"),
                                 void.class,
                                 new Route.Streaming(this::beginAction))
-                        .needs(Rule.MANAGEMENT));
+                        .needs(rule(call -> call.query().text("allocID"))));
+    }
+
+    /** {@code allocation} reads the id from a request. */
+    private static Rule rule(Function<Call, String> allocation) {
+        Rule.Lookup lookup = (call, view) -> TaskRoutes.namespace(call, allocation.apply(call));
+        Rule isConfined = (call, view) -> isConfined(call, allocation.apply(call));
+        return Rule.of(Capability.ALLOC_EXEC, lookup).and(isConfined.or(Rule.of(Capability.ALLOC_NODE_EXEC, lookup)));
+    }
+
+    /** Whether the task that the request names is confined; all tasks must be if it names none. */
+    private static boolean isConfined(Call call, String allocation) {
+        AllocationId id = call.region().ids().allocation(allocation);
+        TaskGroup group = id == null ? null : call.region().access().groupOf(id);
+        String name = call.query().text("task");
+        return group != null
+                && group.tasks().stream()
+                        .filter(task -> name.isEmpty() || name.equals(task.name()))
+                        .allMatch(task -> CONFINING_DRIVERS.contains(task.driver()));
     }
 
     /** The action is that of the version which the allocation runs, so only its client looks it up. */

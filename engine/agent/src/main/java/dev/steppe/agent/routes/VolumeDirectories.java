@@ -18,6 +18,7 @@ import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.ClientRuntime;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.node.NodeRow;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -52,7 +54,8 @@ final class VolumeDirectories {
                                                 call.query().text("name"),
                                                 path(call))
                                         .thenApply(VolumeDirectories::written))
-                        .needs(Rule.MANAGEMENT)
+                        .needs(rule(call ->
+                                path(call).isEmpty() ? Capability.HOST_VOLUME_CREATE : Capability.HOST_VOLUME_REGISTER))
                         .with("node_id", "name", "path"),
                 Route.write(
                                 "DELETE",
@@ -61,8 +64,18 @@ final class VolumeDirectories {
                                 ApiVolume.Directory.class,
                                 call -> remove(client(call), call.path("volume"))
                                         .thenApply(unused -> written("")))
-                        .needs(Rule.MANAGEMENT)
+                        .needs(rule(call -> Capability.HOST_VOLUME_DELETE))
                         .with("node_id"));
+    }
+
+    /**
+     * Only a server knows the namespace of a volume, and has checked it. Without TLS, which is possible on loopback
+     * only, a server cannot be told from a user, and the token that it passes on must do.
+     */
+    private static Rule rule(Function<Call, Capability> capability) {
+        return (call, view) -> call.regions().isSecured()
+                ? call.caller().isServer()
+                : call.rights().allowsAnywhere(capability.apply(call));
     }
 
     private static String path(Call call) {

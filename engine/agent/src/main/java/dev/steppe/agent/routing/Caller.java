@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param rights as they were when the request was last checked
  * @param rule that of the route; null if the route has none
  * @param resolver finds the rights again: later, or in another region
+ * @param isServer whether a server has made the request itself, and shown its certificate; known for the routes of
+ *     clients only
  */
-public record Caller(String secret, Rights rights, @Nullable Rule rule, Resolver resolver) {
+public record Caller(String secret, Rights rights, @Nullable Rule rule, Resolver resolver, boolean isServer) {
     /** Resolves secrets without waiting. Any thread. */
     @FunctionalInterface
     public interface Resolver {
@@ -21,7 +23,7 @@ public record Caller(String secret, Rights rights, @Nullable Rule rule, Resolver
     }
 
     Caller with(Rights newRights) {
-        return new Caller(secret, newRights, rule, resolver);
+        return new Caller(secret, newRights, rule, resolver, isServer);
     }
 
     @Override

@@ -9,6 +9,8 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
@@ -76,6 +78,26 @@ public interface RegionAccess {
     default @Nullable String namespaceOf(AllocationId id) {
         Allocation row = view().allocation(id);
         return row == null ? null : row.slot().job().namespace();
+    }
+
+    /** The group that an allocation runs; null if it is not known here. */
+    default @Nullable TaskGroup groupOf(AllocationId id) {
+        StateView view = view();
+        Allocation row = view.allocation(id);
+        JobVersion job = row == null
+                ? null
+                : view.jobVersion(
+                        row.slot().job(),
+                        row.origin().jobCreateIndex(),
+                        row.origin().jobVersion());
+        return row == null || job == null
+                ? null
+                : job.spec().group(row.slot().group()).orElse(null);
+    }
+
+    /** What stands in for the tables of ACLs where no server runs; null at a server. */
+    default @Nullable RemoteRights remoteRights() {
+        return null;
     }
 
     /** The clients of this process. */

@@ -1,0 +1,125 @@
+package dev.steppe.agent.state;
+
+import dev.steppe.access.RightsTransfer;
+import dev.steppe.client.link.ServerRequests;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.TokenRights;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.refusal.RefusalCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * What the agent of a client knows about tokens, and whether its region has ACLs. It requests both from the servers,
+ * and uses a response for a limited time. Any thread.
+ */
+public final class RemoteRights {
+    /** How long a token keeps its rights without a newer response, so that streams outlast an election. */
+    static final long VALID_NS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Requests with made-up secrets must not crowd out the heartbeats on the link. */
+    private static final int OPEN_MAX = 256;
+
+    private final ServerRequests servers;
+    private final NanoClock clock;
+    private final Path marker;
+    private final Semaphore free = new Semaphore(OPEN_MAX);
+
+    /** By the hash of the secret, which is empty for the anonymous policy. Has no unknown tokens. */
+    private final Map<String, Known> byHash = new ConcurrentHashMap<>();
+
+    private volatile boolean hasAcls;
+
+    private record Known(Rights rights, long receivedNs) {}
+
+    /**
+     * {@code marker} is a file that exists while the region has ACLs: a restart without servers must not open the API.
+     */
+    public RemoteRights(ServerRequests servers, NanoClock clock, Path marker) {
+        this.servers = servers;
+        this.clock = clock;
+        this.marker = marker;
+        hasAcls = !Files.notExists(marker);
+    }
+
+    /** Whether the region had ACLs when a server last responded. */
+    public boolean hasAcls() {
+        return hasAcls;
+    }
+
+    /** The rights from a recent response, regardless of expiry; {@link Rights#UNKNOWN} if there is none. */
+    public Rights rights(String secretHash) {
+        Known known = byHash.get(secretHash);
+        return known != null && isRecent(known) ? known.rights() : Rights.UNKNOWN;
+    }
+
+    private boolean isRecent(Known known) {
+        return clock.nanoTime() - known.receivedNs() < VALID_NS;
+    }
+
+    /** Requests the rights again. The result, on the thread of the link, is whether a server has responded. */
+    public CompletableFuture<Boolean> refresh(String secretHash) {
+        if (!free.tryAcquire()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> responded = new CompletableFuture<>();
+        boolean isPosted = servers.post(() ->
+                servers.request(requestId -> new GatewayMessage.ReadRights(requestId, secretHash), response -> {
+                    free.release();
+                    responded.complete(onResponse(secretHash, response));
+                }));
+        if (!isPosted) {
+            free.release();
+            responded.complete(false);
+        }
+        return responded;
+    }
+
+    private boolean onResponse(String secretHash, Answer response) {
+        if (!(response instanceof TokenRights found)) {
+            // A server that does not know the request has no ACLs. It cannot end those that the region was seen to
+            // have.
+            return !hasAcls
+                    && response instanceof GatewayMessage.Refused refused
+                    && refused.refusal().code() == RefusalCode.PEER_TOO_OLD;
+        }
+        Rights rights = RightsTransfer.rights(secretHash, found);
+        byHash.values().removeIf(known -> !isRecent(known));
+        if (rights.status() == Rights.Status.UNKNOWN) {
+            byHash.remove(secretHash);
+        } else {
+            byHash.put(secretHash, new Known(rights, clock.nanoTime()));
+        }
+        if (hasAcls != found.hasAcls()) {
+            hasAcls = found.hasAcls();
+            storeMarker();
+        }
+        return true;
+    }
+
+    private void storeMarker() {
+        try {
+            if (hasAcls) {
+                Files.write(marker, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+            } else {
+                Files.deleteIfExists(marker);
+            }
+        } catch (IOException e) {
+            System.getLogger("dev.steppe")
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "cannot record in {0} whether the region has ACLs ({1}): set acl.enabled at this agent",
+                            marker,
+                            e);
+        }
+    }
+}

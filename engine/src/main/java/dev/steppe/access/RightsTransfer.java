@@ -1,0 +1,52 @@
+package dev.steppe.access;
+
+import dev.steppe.gateway.GatewayMessage.ReadRights;
+import dev.steppe.gateway.GatewayMessage.TokenRights;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.model.acl.AclPolicy;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.state.StateView;
+import java.util.List;
+
+/**
+ * Carries the rights of a token from the servers to the agent of a client, which has no tables. Stateless, any thread.
+ */
+public final class RightsTransfer {
+    private RightsTransfer() {}
+
+    /** The rows from which the rights follow; the sources of policies are left out. */
+    public static TokenRights respond(ReadRights request, StateView view) {
+        Rights rights = request.secretHash().isEmpty()
+                ? AclTables.anonymousRights(view)
+                : AclTables.rightsOfHash(view, request.secretHash());
+        AclToken token = rights.token();
+        return new TokenRights(
+                request.requestId(),
+                AclTables.marker(view) != null,
+                token == null ? Opaque.NONE : AclTables.TOKENS.values().encode(token),
+                AclTables.existing(AclTables.POLICIES, view, rights.policies()).stream()
+                        .map(policy -> AclTables.POLICIES
+                                .values()
+                                .encode(new AclPolicy(policy.name(), "", "", policy.rules())))
+                        .toList());
+    }
+
+    /** The rights in the response for {@code secretHash}, regardless of expiry. An unreadable row leaves none. */
+    public static Rights rights(String secretHash, TokenRights response) {
+        try {
+            List<AclPolicy> policies = response.policies().stream()
+                    .map(AclTables.POLICIES.values()::decode)
+                    .toList();
+            if (secretHash.isEmpty()) {
+                return Rights.anonymous(policies);
+            }
+            return response.token().lengthBytes() == 0
+                    ? Rights.UNKNOWN
+                    : Rights.of(AclTables.TOKENS.values().decode(response.token()), policies);
+        } catch (IllegalArgumentException unreadable) {
+            return Rights.UNKNOWN;
+        }
+    }
+}
