@@ -21,8 +21,10 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A region of which only a client runs in this process: it knows its own allocations, and no state. Any thread. */
-record ClientAccess(String region, MachineClient machine, RemoteRights remoteRights, Places places, StateView view) implements RegionAccess {
-    ClientAccess(String region, ClientRole client, Places places) { this(region, client.machine(), client.rights(), places, new StateStore().view());
+record ClientAccess(String region, MachineClient machine, RemoteRights remoteRights, Places places, StateView view)
+        implements RegionAccess {
+    ClientAccess(String region, ClientRole client, Places places) {
+        this(region, client.machine(), client.rights(), places, new StateStore().view());
     }
 
     @Override

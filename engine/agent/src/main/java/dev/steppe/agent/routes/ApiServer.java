@@ -330,7 +330,7 @@ public final class ApiServer implements AutoCloseable {
             call.authorize(target.access().view());
             Admitted admitted = new Admitted(route, call, passed.warnings(), request);
             Exchange guarded = tokens.guard(route, call, exchange);
-if (needsReceipt(admitted)) {
+            if (needsReceipt(admitted)) {
                 repeatedWrites.once(target, request, guarded, collector -> serve(admitted, collector, false));
             } else {
                 serve(admitted, guarded, route.method().equals("GET"));
@@ -341,16 +341,16 @@ if (needsReceipt(admitted)) {
     }
 
     private void handleAfter(CompletionStage<Void> lookUp, Region own, Request request, Exchange exchange) {
-lookUp.whenComplete((unused, fault) -> {
-if (fault == null) {
-compute(executorFor(request), List.of(exchange), () -> handle(own, request, exchange, true));
-} else {
-exchange.respond(Responses.refusal(fault));
-}
-});
-}
+        lookUp.whenComplete((unused, fault) -> {
+            if (fault == null) {
+                compute(executorFor(request), List.of(exchange), () -> handle(own, request, exchange, true));
+            } else {
+                exchange.respond(Responses.refusal(fault));
+            }
+        });
+    }
 
-/** A request that its route's rule has admitted in a region of this process. */
+    /** A request that its route's rule has admitted in a region of this process. */
     private record Admitted(Route route, Call call, List<String> warnings, Request request) {}
 
     /** A caller without rights must not fill the log. Its writes, a bootstrap or a login, succeed only once anyway. */
