@@ -7,7 +7,7 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
-                applier archive capacity client codec command feasible fsm gateway jobspec leader load
+                agent.config agent.process applier archive capacity client codec command feasible fsm gateway jobspec leader load
                 model.condition model.config model.job model.job.policy model.node
                 model.placement model.retention planner raft.api raft.api.machine raft.log raft.node
                 raft.node.flight raft.snapshot raft.storage raft.storage.file region replay runtime server

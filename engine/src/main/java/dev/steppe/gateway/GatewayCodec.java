@@ -197,6 +197,13 @@ public final class GatewayCodec {
         return new Refusal(code, BasicCodecs.TEXT_MAP.take(reader));
     }
 
+    /** Writes a message whose subject has a codec of its own; false if it has none. */
+    private boolean putBySubject(GatewayMessage message) {
+        return DiskCodecs.put(message, writer)
+                || RightsCodecs.put(message, writer)
+                || VariableCodecs.put(message, writer);
+    }
+
     private void encodeRequest(Ask request, MutableDirectBuffer buffer) {
         if (request instanceof Propose propose) {
             writer.u8(PROPOSE).i64(propose.requestId());
@@ -252,9 +259,7 @@ public final class GatewayCodec {
             encodeRequest(relayed.request(), buffer);
         } else if (request instanceof OfServer ofServer) {
             encodeRequestOfServer(ofServer);
-        } else if (!DiskCodecs.put(request, writer)
-                && !RightsCodecs.put(request, writer)
-                && !VariableCodecs.put(request, writer)) {
+        } else if (!putBySubject(request)) {
             throw Invariant.broken("a request that has no codec", request.toString());
         }
     }
@@ -328,9 +333,7 @@ public final class GatewayCodec {
         } else if (response instanceof GatewayMessage.RelayedResponse relayed) {
             writer.u8(RELAYED_RESPONSE).i64(relayed.requestId());
             encodeResponse(relayed.response(), buffer);
-        } else if (!DiskCodecs.put(response, writer)
-                && !RightsCodecs.put(response, writer)
-                && !VariableCodecs.put(response, writer)) {
+        } else if (!putBySubject(response)) {
             throw Invariant.broken("an answer that has no codec", response.toString());
         }
     }

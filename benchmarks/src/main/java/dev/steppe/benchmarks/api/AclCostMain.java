@@ -1,0 +1,218 @@
+package dev.steppe.benchmarks.api;
+
+import com.sun.management.ThreadMXBean;
+import dev.steppe.agent.config.AgentConfigReader;
+import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.benchmarks.api.JvmMeter.Usage;
+import dev.steppe.server.ServerWorld;
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.IntFunction;
+
+/**
+ * Measures what ACLs cost reads and submissions. Two servers run in this JVM, so that both use the same compiled code:
+ * one without ACLs, and one that gets a client token with each request. They take turns, and the threads of the API are
+ * metered; the threads of the log and the scheduler, which ACLs do not concern, would only dilute the ratio.
+ *
+ * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.api.AclCostMain DIRECTORY}, with an empty
+ * directory, and the ports from {@value #FIRST_PORT} free. Expected: no ratio above 1.05.
+ */
+public final class AclCostMain {
+    private static final int FIRST_PORT = 14646;
+    private static final int WARMUP_TURNS = 20;
+    private static final int TURNS = 41;
+    private static final int READS_PER_TURN = 200;
+    private static final int SUBMISSIONS_PER_TURN = 25;
+    private static final long POLL_MS = 50;
+    private static final String POLICY = "{'Name': 'own', 'Rules': 'namespace \\'default\\' { policy = \\'write\\' }'}";
+    private static final String JOB = """
+        {'Job': {'ID': 'job-NUMBER', 'Type': 'batch', 'TaskGroups': [{'Name': 'g', 'Tasks': [
+         {'Name': 't', 'Driver': 'raw_exec', 'Config': {'command': '/bin/true'}}]}]}}
+        """;
+
+    private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private final Connection plain;
+    private final Connection guarded;
+
+    private record Request(String method, String path, String body) {}
+
+    private AclCostMain(Connection plain, Connection guarded) {
+        this.plain = plain;
+        this.guarded = guarded;
+    }
+
+    /** Takes the directory for the data of the servers. */
+    public static void main(String[] arguments) throws IOException, InterruptedException, OperatingFault {
+        Path directory = Path.of(arguments[0]).toAbsolutePath();
+        try (AgentProcess off = start(directory, FIRST_PORT, "");
+                AgentProcess on = start(directory, FIRST_PORT + 10, "acl { enabled = true }");
+                Connection plain = new Connection(off.address());
+                Connection guarded = new Connection(on.address())) {
+            guarded.secret = secretIn(guarded.send(new Request("PUT", "/v1/acl/bootstrap", "")));
+            guarded.send(new Request("PUT", "/v1/acl/policy/own", POLICY));
+            guarded.secret = secretIn(
+                    guarded.send(new Request("PUT", "/v1/acl/token", "{'Type': 'client', 'Policies': ['own']}")));
+            new AclCostMain(plain, guarded).run();
+        }
+    }
+
+    private static AgentProcess start(Path directory, int port, String acl)
+            throws IOException, InterruptedException, OperatingFault {
+        Path file = Files.writeString(
+                directory.resolve(port + ".hcl"),
+                String.format(Locale.ROOT, """
+        data_dir = "%s"
+        ports { http = %d }
+        server {
+          enabled = true
+          members = { "1" = "127.0.0.1:%d" }
+        }
+        %s
+        """, directory.resolve("data-" + port), port, port + 1, acl));
+        AgentProcess agent = AgentProcess.start(
+                AgentConfigReader.read(List.of(file), Map.of(), Map.of()).config(), ServerWorld.real());
+        while (!agent.isReady()) {
+            Thread.sleep(POLL_MS);
+        }
+        return agent;
+    }
+
+    private static String secretIn(String token) {
+        int start = token.indexOf("\"SecretID\":\"") + "\"SecretID\":\"".length();
+        return token.substring(start, token.indexOf('"', start));
+    }
+
+    private void run() throws IOException {
+        IntFunction<Request> submission =
+                number -> new Request("PUT", "/v1/jobs", JOB.replace("NUMBER", Integer.toString(number)));
+        for (int number = -10; number < 0; number++) {
+            plain.send(submission.apply(number));
+            guarded.send(submission.apply(number));
+        }
+        compare("shared read of a job", READS_PER_TURN, number -> new Request("GET", "/v1/job/job--1", ""));
+        compare("computed read of a job", READS_PER_TURN, number -> new Request("GET", "/v1/job/job--1/scale", ""));
+        compare(
+                "computed list of all namespaces",
+                READS_PER_TURN,
+                number -> new Request("GET", "/v1/jobs?namespace=*&per_page=" + (number + 100), ""));
+        compare("submission", SUBMISSIONS_PER_TURN, submission);
+    }
+
+    private void compare(String name, int count, IntFunction<Request> request) throws IOException {
+        double[] timeRatios = new double[TURNS];
+        Usage without = Usage.NONE;
+        Usage with = Usage.NONE;
+        for (int turn = -WARMUP_TURNS; turn < TURNS; turn++) {
+            int firstNumber = (turn + WARMUP_TURNS) * count;
+            boolean isPlainFirst = turn % 2 == 0;
+            Usage first = measure(isPlainFirst ? plain : guarded, firstNumber, count, request);
+            Usage second = measure(isPlainFirst ? guarded : plain, firstNumber, count, request);
+            if (turn >= 0) {
+                Usage off = isPlainFirst ? first : second;
+                Usage on = isPlainFirst ? second : first;
+                timeRatios[turn] = (double) on.processorNs() / off.processorNs();
+                without = without.plus(off);
+                with = with.plus(on);
+            }
+        }
+        Arrays.sort(timeRatios);
+        System.out.printf(
+                Locale.ROOT,
+                "%s: without ACLs %.1f us and %,d bytes; with them, time x %.3f (quartiles %.3f, %.3f), bytes x %.3f%n",
+                name,
+                without.processorNs() / 1e3 / (TURNS * count),
+                without.allocatedBytes() / (TURNS * (long) count),
+                timeRatios[TURNS / 2],
+                timeRatios[TURNS / 4],
+                timeRatios[3 * TURNS / 4],
+                (double) with.allocatedBytes() / without.allocatedBytes());
+    }
+
+    private Usage measure(Connection connection, int firstNumber, int count, IntFunction<Request> request)
+            throws IOException {
+        Usage before = usageOfApi();
+        for (int i = 0; i < count; i++) {
+            connection.send(request.apply(firstNumber + i));
+        }
+        return usageOfApi().since(before);
+    }
+
+    private Usage usageOfApi() {
+        Usage sum = Usage.NONE;
+        for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
+            if (thread != null
+                    && (thread.getThreadName().contains("api")
+                            || thread.getThreadName().startsWith("vert.x"))) {
+                sum = sum.plus(new Usage(
+                        threads.getThreadCpuTime(thread.getThreadId()),
+                        threads.getThreadAllocatedBytes(thread.getThreadId())));
+            }
+        }
+        return sum;
+    }
+
+    /** Sends one request at a time, on the calling thread. Single quotes in a body stand for double ones. */
+    private static final class Connection implements AutoCloseable {
+        private static final String LENGTH = "content-length: ";
+
+        private final Socket socket;
+        private final BufferedReader in;
+        private String secret = "";
+
+        Connection(String address) throws IOException {
+            URI uri = URI.create(address);
+            socket = new Socket(InetAddress.getLoopbackAddress(), uri.getPort());
+            socket.setTcpNoDelay(true);
+            in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
+        }
+
+        String send(Request request) throws IOException {
+            String text = request.method() + " " + request.path()
+                    + " HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: AclCostMain\r\n"
+                    + (secret.isEmpty() ? "" : "X-Nomad-Token: " + secret + "\r\n")
+                    + (request.method().equals("GET")
+                            ? ""
+                            : LENGTH + request.body().length() + "\r\n") + "\r\n"
+                    + request.body().replace('\'', '"');
+            socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
+            String status = in.readLine();
+            char[] body = new char[0];
+            for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
+                if (line.toLowerCase(Locale.ROOT).startsWith(LENGTH)) {
+                    body = new char[Integer.parseInt(line.substring(LENGTH.length()))];
+                }
+            }
+            for (int offset = 0; offset < body.length; ) {
+                int count = in.read(body, offset, body.length - offset);
+                if (count < 0) {
+                    throw new EOFException(request.path());
+                }
+                offset += count;
+            }
+            if (!status.contains(" 200 ")) {
+                throw new IOException(request.path() + ": " + status + ": " + new String(body));
+            }
+            return new String(body);
+        }
+
+        @Override
+        public void close() throws IOException {
+            socket.close();
+        }
+    }
+}
