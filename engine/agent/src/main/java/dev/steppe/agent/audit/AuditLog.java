@@ -17,11 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -31,6 +34,7 @@ import java.util.function.LongSupplier;
  */
 public final class AuditLog implements AutoCloseable {
     private static final long CLOSE_WAIT_SECONDS = 10;
+    private static final long THREAD_IDLE_SECONDS = 10;
 
     /** With only ASCII in the file, no text of a user ends a line, or steers a terminal. */
     private static final ObjectWriter JSON = Jackson.MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
@@ -77,8 +81,17 @@ public final class AuditLog implements AutoCloseable {
         } catch (IOException fault) {
             throw new OperatingFault(unwritable(config, fault.toString()) + ": name another path in audit.sink", fault);
         }
+        // The thread cannot be interrupted, so it ends by being idle.
         return new AuditLog(
-                config, wallClock, Executors.newSingleThreadExecutor(new NamedThreads("audit", HaltSwitch.log())));
+                config,
+                wallClock,
+                new ThreadPoolExecutor(
+                        0,
+                        1,
+                        THREAD_IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        new NamedThreads("audit", HaltSwitch.log())));
     }
 
     private static String unwritable(AuditConfig config, String reason) {
@@ -150,13 +163,17 @@ public final class AuditLog implements AutoCloseable {
     /** Writes the lines that wait. */
     @Override
     public void close() {
+        if (writer.isShutdown()) {
+            return;
+        }
+        Future<?> lastBatch = writer.submit(this::writeQueued);
         writer.shutdown();
         try {
-            if (!writer.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                lose(List.copyOf(queue), "the disk does not respond");
-            }
+            lastBatch.get(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException fault) {
+            lose(List.copyOf(queue), fault.toString());
         }
     }
 }
