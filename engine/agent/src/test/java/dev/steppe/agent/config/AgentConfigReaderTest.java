@@ -93,6 +93,34 @@ final class AgentConfigReaderTest {
     }
 
     @Test
+    void aNonVotingServerJoinsPlansNothingAndIsTheOnlyServerOfItsOwnClient() throws Exception {
+        String content = """
+                data_dir = "data"
+                server {
+                  enabled           = true
+                  id                = 2
+                  non_voting_server = true
+                  num_schedulers    = 0
+                  members           = { "1" = "127.0.0.1:5000", "2" = "127.0.0.1:6000" }
+                }
+                client { enabled = true }
+                """;
+        Reading reading = read(content, Map.of(), Map.of());
+        AgentConfig.Server server = Objects.requireNonNull(reading.config().server());
+
+        assertTrue(server.isNonVoting() && server.isJoining());
+        assertEquals(List.of(), reading.warnings());
+        assertEquals(
+                List.of(new HostAddress("127.0.0.1", 6_000)),
+                Objects.requireNonNull(reading.config().client()).servers());
+        String warnings = read(content.replace("= 0", "= 2"), Map.of(), Map.of())
+                .warnings()
+                .toString();
+        assertTrue(warnings.contains("a non-voting server plans nothing"), warnings);
+        assertRefused("names those of the region and itself", content.replace("\"1\" = \"127.0.0.1:5000\", ", ""));
+    }
+
+    @Test
     void readsWhenJobsReserveNodes() throws Exception {
         assertNull(server(Map.of()).reservation());
         assertEquals(
