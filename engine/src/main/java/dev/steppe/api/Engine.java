@@ -154,6 +154,20 @@ public interface Engine extends AutoCloseable {
     /** Stops the job and, if {@code purge}, removes its record: a later submission starts again at version 0. */
     CompletableFuture<EngineAnswer> stop(JobKey job, boolean purge);
 
+    /**
+     * Stops the job here, and in every other region that runs it for several regions. Accepted once this region has
+     * recorded the stop; a region that is away gets it when it returns. A version that is submitted later is not
+     * stopped.
+     */
+    default CompletableFuture<EngineAnswer> stopEverywhere(JobKey job, boolean purge) {
+        return CompletableFuture.completedFuture(new EngineAnswer.Refused(NOT_SUPPORTED));
+    }
+
+    /** The stops of {@link #stopEverywhere} in this region that other regions have not confirmed yet. */
+    default List<PendingStop> pendingStops() {
+        return List.of();
+    }
+
     /** Changes the count of one group, within the bounds of its scaling block; refused while a deployment is active. */
     CompletableFuture<EngineAnswer> scale(JobKey job, String group, int count);
 

@@ -10,6 +10,7 @@ import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineView;
 import dev.steppe.api.Gauge;
 import dev.steppe.api.Launch;
+import dev.steppe.api.PendingStop;
 import dev.steppe.api.Placements;
 import dev.steppe.api.StateChange;
 import dev.steppe.api.Subscription;
@@ -242,6 +243,16 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> stop(JobKey job, boolean purge) {
         return purge ? propose(new Command.PurgeJob(Required.value("job", job), 0)) : stop(job);
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> stopEverywhere(JobKey job, boolean purge) {
+        return EngineStops.request(sender, Required.value("job", job), purge, wallClock.time());
+    }
+
+    @Override
+    public List<PendingStop> pendingStops() {
+        return EngineStops.pending(sender);
     }
 
     @Override
@@ -551,23 +562,7 @@ final class EmbeddedEngine implements Engine {
         if (!sender.allows(GatewayMessage.DescribeMembers::new)) {
             return CompletableFuture.failedFuture(new SecurityException(EngineSender.DENIED));
         }
-        return leader.read(
-                GatewayMessage.DescribeMembers::new,
-                response -> response instanceof GatewayMessage.Members members
-                        ? Optional.of(members.members().stream()
-                                .map(EmbeddedEngine::member)
-                                .toList())
-                        : Optional.empty());
-    }
-
-    private static ClusterMember member(GatewayMessage.MemberState state) {
-        return new ClusterMember(
-                state.memberId(),
-                state.address(),
-                state.isVoter(),
-                state.isLeader(),
-                state.missingCount(),
-                state.silentMs());
+        return leader.read(GatewayMessage.DescribeMembers::new, EngineMembers::of);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.job.StrategyFields;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.tls.TlsConfig;
 import dev.steppe.transport.tls.TlsCredentials;
@@ -63,6 +64,7 @@ public final class AgentProcess implements AutoCloseable {
         RegionAccess access = ownServer != null
                 ? ownServer.access(machines)
                 : new ClientAccess(started.region(), Objects.requireNonNull(ownClient), placesOfClient(started));
+        AgentConfig.Server own = started.server();
         ApiOptions options = new ApiOptions(
                 started.tls(),
                 CertificateWatch.of(certificates(started), world.wallClock()::time),
@@ -70,7 +72,10 @@ public final class AgentProcess implements AutoCloseable {
                 started.limits().httpPerAddressMax(),
                 started.acl(),
                 started.clientCertificates(),
-                audit);
+                audit,
+                own == null
+                        ? StrategyFields.NONE
+                        : StrategyFields.defaultsIn(own.watcher().settings()));
         ApiServer opened = new ApiServer(List.of(access), world.wallClock()::time, options);
         api = opened;
         machines.forEach(

@@ -4,6 +4,7 @@ import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.agent.tls.ClientCertificates;
+import dev.steppe.model.job.StrategyFields;
 import dev.steppe.transport.tls.TlsConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param connectionsMax connections at a time; more are refused
  * @param connectionsPerAddressMax the same from one address
  * @param audit null if there is no audit log; its owner closes it after the API
+ * @param strategyDefaults those of this server's rollout watcher, so that a plan shows what would be stored
  */
 public record ApiOptions(
         TlsConfig.@Nullable Pem tls,
@@ -23,7 +25,8 @@ public record ApiOptions(
         int connectionsPerAddressMax,
         AclConfig acl,
         ClientCertificates clientCertificates,
-        @Nullable AuditLog audit) {
+        @Nullable AuditLog audit,
+        StrategyFields strategyDefaults) {
     /** Plaintext, with 20,000 connections, half of them from one address. */
     public static final ApiOptions DEFAULT = plaintext(AclConfig.DEFAULT);
 
@@ -31,6 +34,14 @@ public record ApiOptions(
     public static final ApiOptions WITH_ACLS = plaintext(AclConfig.ENABLED);
 
     private static ApiOptions plaintext(AclConfig acl) {
-        return new ApiOptions(null, CertificateWatch.NONE, 20_000, 10_000, acl, ClientCertificates.OF_OPERATORS, null);
+        return new ApiOptions(
+                null,
+                CertificateWatch.NONE,
+                20_000,
+                10_000,
+                acl,
+                ClientCertificates.OF_OPERATORS,
+                null,
+                StrategyFields.NONE);
     }
 }

@@ -40,7 +40,7 @@ final class ApiRoutes {
         CertificateWatch certificates = options.certificates();
         List<Route> routes = new ArrayList<>();
         routes.addAll(JobReads.routes());
-        routes.addAll(new JobWrites(wallClock).routes());
+        routes.addAll(new JobWrites(wallClock, options.strategyDefaults()).routes());
         routes.add(ParseRoute.route());
         routes.addAll(DeploymentRoutes.routes());
         routes.addAll(new RolloutRoutes(wallClock).routes());

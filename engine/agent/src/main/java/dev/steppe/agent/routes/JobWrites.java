@@ -40,6 +40,7 @@ import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.StrategyFields;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -92,9 +93,11 @@ final class JobWrites {
             POLICY_OVERRIDE);
 
     private final LongSupplier wallClock;
+    private final StrategyFields strategyDefaults;
     private final JobRequestReader requests = new JobRequestReader();
 
-    JobWrites(LongSupplier wallClock) {
+    JobWrites(LongSupplier wallClock, StrategyFields strategyDefaults) {
+        this.strategyDefaults = strategyDefaults;
         this.wallClock = wallClock;
     }
 
@@ -238,6 +241,11 @@ final class JobWrites {
         }
         JobVerdict verdict = JobVerdict.of(request, region);
         verdict.refuseErrors();
+        try {
+            job = strategyDefaults.complete(job);
+        } catch (IllegalArgumentException wrongMeta) {
+            throw new RequestRefused(ERROR, String.valueOf(wrongMeta.getMessage()));
+        }
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
         return new Submitted(
                 stored == null ? job : StoredSpelling.of(job, stored.spec()),
@@ -501,6 +509,9 @@ final class JobWrites {
         // A file may be validated before its namespace is created.
         if (refusal != null && refusal.code() != RefusalCode.JOB_NAMESPACE_MISSING) {
             verdict = verdict.withError(region.refused(refusal, Operation.OTHER).message());
+        }
+        if (request.reading() instanceof JobReading.Accepted accepted) {
+            verdict = verdict.withStrategyOf(accepted.job());
         }
         return CompletableFuture.completedFuture(verdict.validation());
     }
