@@ -64,6 +64,7 @@ public final class Tables {
             Quota.TABLE,
             Quota.ASSIGNMENTS,
             SERVER_ADDRESSES,
+            FederatedRegion.TABLE,
             NON_VOTERS,
             TASK_STATES,
             RolloutGrant.TABLE,

@@ -33,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -54,6 +55,16 @@ public final class FederationTasks {
 
         /** A connection has ended. */
         void onDown(Link link);
+
+        /** Called in every duty cycle, also on a follower; {@code clockMs} is monotonic. Returns whether it worked. */
+        default boolean onTime(long clockMs) {
+            return false;
+        }
+
+        /** The member ids of each other region; null if they have not changed since the last call. */
+        default @Nullable SortedMap<String, List<Integer>> changedRegions() {
+            return null;
+        }
     }
 
     private static final int REGISTRATIONS_KEPT = 256;
@@ -121,6 +132,7 @@ public final class FederationTasks {
 
     void lead(long newTerm, StateView view) {
         term = newTerm;
+        followRegions();
         if (watcher != null) {
             restartMs = Long.MAX_VALUE;
             state.watcherRestarted(view, output); // Not leading yet: only the failure is forgotten.
@@ -146,6 +158,23 @@ public final class FederationTasks {
         execute();
     }
 
+    /** Keeps the links and the set of regions current; on every server. */
+    void onTime(long clockMs) {
+        if (links != null && links.onTime(clockMs)) {
+            followRegions();
+        }
+    }
+
+    private void followRegions() {
+        SortedMap<String, List<Integer>> others = links == null ? null : links.changedRegions();
+        if (others != null) {
+            state.setOtherRegions(others);
+            if (watcher != null) {
+                requireAccepted(watcher.post(new WatcherMessage.Regions(state.regions())));
+            }
+        }
+    }
+
     void onView(StateView view) {
         state.published(view, output);
         execute();
@@ -154,11 +183,13 @@ public final class FederationTasks {
     void submit(long requestId, FederationState.Submission submission, Consumer<Answer> onResponse) {
         long token = nextToken++;
         submissions.put(token, new Submission(requestId, onResponse));
+        followRegions();
         state.submit(token, submission, output);
         execute();
     }
 
     void command(GatewayMessage.CommandRollout request, String tokenHash, Consumer<Answer> onResponse) {
+        followRegions();
         if (watcher != null && !watcher.takesCommands()) {
             onResponse.accept(new Refused(request.requestId(), Refusal.of(RefusalCode.WATCHER_TAKES_NO_COMMANDS)));
             return;
@@ -194,6 +225,7 @@ public final class FederationTasks {
     }
 
     void onMessage(RegionMessage message, PeerIdentity peer) {
+        followRegions();
         int memberId = (int) peer.memberId();
         if (message instanceof RegionMessage.CommandRequest request) {
             Refusal refusal = refusal(request.command());

@@ -341,6 +341,7 @@ public final class LeaderAgent implements WakeableAgent {
     public int doWork() {
         int workCount = inbox.drain(delivery, DRAIN_MAX) + leaderTasks.drainPlanners(delivery, DRAIN_MAX);
         workCount += onViews() + onRequests();
+        federation.onTime(members.clockMs());
         workCount += registration.doWork(seen, members.clockMs()) + (relay == null ? 0 : relay.doWork());
         if (leading) {
             workCount += levelUpgrade.doWork(raft.logTimeMs());

@@ -39,7 +39,7 @@ public sealed interface LeaderMessage {
      * so that a flood of them cannot displace internal ones.
      */
     sealed interface External extends LeaderMessage
-            permits Request, ToLeader, AwaitSettled, FromRegion, LinkUp, LinkDown, Intent {}
+            permits Request, ToLeader, AwaitSettled, FromRegion, DirectoryTask, LinkUp, LinkDown, Intent {}
 
     // From the apply agent.
 
@@ -193,6 +193,14 @@ public sealed interface LeaderMessage {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.federation().onMessage(message, peer);
+        }
+    }
+
+    /** A step in keeping the directory of regions, which the links of this server define. */
+    record DirectoryTask(Runnable step) implements External {
+        @Override
+        public void deliver(LeaderAgent leader) {
+            step.run();
         }
     }
 

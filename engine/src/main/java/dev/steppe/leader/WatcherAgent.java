@@ -31,12 +31,12 @@ final class WatcherAgent implements WakeableAgent {
 
     private final Supplier<RolloutWatcher> factory;
     private final boolean takesCommands;
-    private final List<String> regions;
     private final RaftServer<?> raft;
     private final WakeupSignal signal = new WakeupSignal();
     private final Mailbox<WatcherMessage> inbox = new Mailbox<>(16_384, signal);
     private final Consumer<WatcherMessage> delivery = this::deliver;
     private final Predicate<RolloutIntent> intents;
+    private List<String> regions;
     private RolloutWatcher watcher;
     private boolean started;
     private boolean isFailed;
@@ -103,6 +103,14 @@ final class WatcherAgent implements WakeableAgent {
         started = true;
         watcher.onRegions(regions);
         watcher.onStart(start.region(), start.term(), raft.logTimeMs(), intents::test);
+    }
+
+    void onRegions(List<String> names) {
+        boolean hasChanged = !names.equals(regions);
+        regions = List.copyOf(names);
+        if (hasChanged && started && !isFailed) {
+            watcher.onRegions(regions);
+        }
     }
 
     void onStop() {

@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.region.spi.RolloutEvent;
+import java.util.List;
 
 /** Everything that the {@link WatcherAgent} is sent, all of it by the leader agent. */
 sealed interface WatcherMessage {
@@ -20,6 +21,14 @@ sealed interface WatcherMessage {
         @Override
         public void deliver(WatcherAgent watcher) {
             watcher.onStop();
+        }
+    }
+
+    /** These are all federated regions now. */
+    record Regions(List<String> names) implements WatcherMessage {
+        @Override
+        public void deliver(WatcherAgent watcher) {
+            watcher.onRegions(names);
         }
     }
 

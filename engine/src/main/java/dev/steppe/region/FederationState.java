@@ -308,6 +308,11 @@ public final class FederationState {
         changes.tellMore(view, output);
     }
 
+    /** From now on these are the other regions, with at least one member id each. */
+    public void setOtherRegions(SortedMap<String, List<Integer>> others) {
+        directory.setOthers(others);
+    }
+
     /** All federated regions, in order of their names. */
     public List<String> regions() {
         return directory.regions();

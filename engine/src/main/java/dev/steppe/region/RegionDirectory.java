@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The federated regions, their servers, and the presumed leader of each, to which requests are sent first. Owned by
@@ -15,6 +16,8 @@ public final class RegionDirectory {
     private final int ownMemberId;
     private final TreeMap<String, List<Integer>> members = new TreeMap<>();
     private final TreeMap<String, Integer> leaders = new TreeMap<>();
+    /** Those of {@code members} that have not left. The others keep their servers for requests in flight. */
+    private final TreeSet<String> federated = new TreeSet<>();
 
     /**
      * The directory of member {@code ownMemberId} of region {@code own}.
@@ -31,8 +34,18 @@ public final class RegionDirectory {
             }
             members.put(region, List.copyOf(ids));
         });
+        federated.addAll(members.keySet());
         this.own = own;
         this.ownMemberId = ownMemberId;
+    }
+
+    /** From now on these are the other regions, with at least one member id each. */
+    void setOthers(SortedMap<String, List<Integer>> others) {
+        members.putAll(others);
+        leaders.entrySet().removeIf(leader -> !servers(leader.getKey()).contains(leader.getValue()));
+        federated.clear();
+        federated.add(own);
+        federated.addAll(others.keySet());
     }
 
     /** The own region. */
@@ -49,14 +62,14 @@ public final class RegionDirectory {
         return own.equals(region);
     }
 
-    /** Whether the region is federated; the other methods accept only such regions. */
+    /** Whether the region is federated; the other methods accept only regions that are or were. */
     public boolean isKnown(String region) {
-        return members.containsKey(region);
+        return federated.contains(region);
     }
 
     /** All regions, in order of their names. */
     List<String> regions() {
-        return new ArrayList<>(members.keySet());
+        return new ArrayList<>(federated);
     }
 
     List<Integer> servers(String region) {

@@ -13,11 +13,10 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.VerbOutcome;
+import dev.steppe.region.DirectoryMessageCodec;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.RegionMessageCodec;
 import dev.steppe.runtime.FailStop;
-import dev.steppe.server.ServerConfig.RegionLane;
-import dev.steppe.server.ServerConfig.ServerLane;
 import dev.steppe.transport.Link;
 import dev.steppe.transport.LinkDown;
 import dev.steppe.transport.LinkListener;
@@ -29,11 +28,14 @@ import dev.steppe.transport.Transport;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of one server with clients and other servers of its own region, and with servers of other regions.
@@ -50,6 +52,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
     private final boolean hasCertificates;
     private final FailStop failStop;
     private final LeaderAgent leader;
+    private final RegionFederation directory;
     /** Links that were up at the last check, newest first; a closed link is removed when a send to it fails. */
     private final Map<String, Deque<Link>> servers = new HashMap<>();
 
@@ -74,7 +77,9 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
             Transport transport,
             boolean hasCertificates,
             FailStop failStop,
-            LeaderAgent leaderAgent) {
+            LeaderAgent leaderAgent,
+            RegionFederation directory) {
+        this.directory = directory;
         this.hasCertificates = hasCertificates;
         this.failStop = failStop;
         this.config = config;
@@ -86,19 +91,17 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
     void open() throws OperatingFault {
         transport.announceLevel(ApplyRule.NEWEST_LEVEL);
         transport.listen(config.lanes().address(), PeerPolicy.byRegionAndRole(this::refusalOf), new Listener());
-        for (RegionLane region : config.lanes().regions()) {
-            if (!region.region().equals(config.region())) {
-                for (ServerLane server : region.servers()) {
-                    transport.dial(server.address(), expecting(region.region(), server.memberId()), new Listener());
-                }
-            }
-        }
+        directory.open(Listener::new);
+    }
+
+    RegionFederation directory() {
+        return directory;
     }
 
     private Optional<String> refusalOf(PeerIdentity self, String peerRegion, PeerRole role) {
         boolean known = config.lanes().regions().stream()
                 .anyMatch(region -> region.region().equals(peerRegion));
-        if (!known) {
+        if (!known && !(role == PeerRole.SERVER && config.lanes().discovery().isEnabled())) {
             return Optional.of("region " + peerRegion + " is not federated with " + self.region() + ".");
         }
         return role == PeerRole.CLIENT && !peerRegion.equals(self.region())
@@ -145,15 +148,6 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         return link.peer().role() == PeerRole.SERVER && !isMember(link);
     }
 
-    private static PeerPolicy expecting(String region, int memberId) {
-        PeerPolicy regionPolicy = PeerPolicy.byRegionAndRole(
-                (self, peerRegion, role) -> role == PeerRole.SERVER && peerRegion.equals(region)
-                        ? Optional.empty()
-                        : Optional.of("a server of region " + region + " was expected, and a " + role + " of region "
-                                + peerRegion + " answered."));
-        return PeerPolicy.member(memberId, regionPolicy);
-    }
-
     /** Answers a client; a response too large for a frame becomes a refusal. On the leader agent. */
     private void respond(Link link, GatewayMessage.Answer response) {
         if (failStop.isStopped()) {
@@ -180,19 +174,34 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         if (links == null || links.isEmpty() || failStop.isStopped()) {
             return;
         }
-        for (Link link = links.peekFirst(); link != null; link = links.peekFirst()) {
+        for (Iterator<Link> newestFirst = links.iterator(); newestFirst.hasNext(); ) {
+            Link link = newestFirst.next();
+            if (!directory.isAdmitted(link)) {
+                continue;
+            }
             int lengthBytes = regions.encode(message.readableAt(link.peerLevel()), scratch, 0);
             if (lengthBytes > link.frameMaxBytes() || link.offer(scratch, 0, lengthBytes) == OfferVerdict.SENT) {
                 return; // Too large for a frame: the sender's request times out as unknown.
             }
             link.close(); // It is closed, or the peer does not read: a new link starts clean.
-            links.removeFirst();
+            newestFirst.remove();
         }
     }
 
     @Override
     public void onUp(Link link) {
         servers.computeIfAbsent(nameOf(link), name -> new ArrayDeque<>()).addFirst(link);
+        directory.greet();
+    }
+
+    @Override
+    public boolean onTime(long clockMs) {
+        return directory.onTime(clockMs);
+    }
+
+    @Override
+    public @Nullable SortedMap<String, List<Integer>> changedRegions() {
+        return directory.changedRegions();
     }
 
     @Override
@@ -220,17 +229,24 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
 
         @Override
         public void onUp(Link link) {
-            if (isOfOtherRegion(link) && !leader.post(new LeaderMessage.LinkUp(link))) {
-                link.close(); // The leader agent would not know this link; the peer connects again.
+            if (isOfOtherRegion(link)) {
+                directory.onUp(link);
+                if (!leader.post(new LeaderMessage.LinkUp(link))) {
+                    link.close(); // The leader agent would not know this link; the peer connects again.
+                }
             }
         }
 
         @Override
         public boolean onFrame(Link link, DirectBuffer buffer, int offset, int length) {
             try {
-                if (isOfOtherRegion(link)) {
+                if (isOfOtherRegion(link) && DirectoryMessageCodec.accepts(buffer, offset, length)) {
+                    directory.onMessage(link, DirectoryMessageCodec.decode(buffer, offset, length));
+                } else if (isOfOtherRegion(link)) {
                     RegionMessage message = regionReader.decode(buffer, offset, length);
-                    leader.post(new LeaderMessage.FromRegion(message, link.peer()));
+                    if (directory.isAdmitted(link)) {
+                        leader.post(new LeaderMessage.FromRegion(message, link.peer()));
+                    }
                 } else if (gatewayReader.decode(buffer, offset, length) instanceof GatewayMessage.Ask request) {
                     handleRequest(link, request);
                 } else {
@@ -271,6 +287,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         @Override
         public void onDown(Link link, LinkDown reason) {
             if (isOfOtherRegion(link)) {
+                directory.onDown(link);
                 leader.post(new LeaderMessage.LinkDown(link)); // If refused, a failed send removes the link.
             }
         }

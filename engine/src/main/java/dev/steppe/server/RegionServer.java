@@ -1,6 +1,7 @@
 package dev.steppe.server;
 
 import dev.steppe.api.DryRun;
+import dev.steppe.api.RegionMember;
 import dev.steppe.archive.Archive;
 import dev.steppe.base.Api;
 import dev.steppe.base.OperatingFault;
@@ -16,6 +17,8 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.RaftStatus;
@@ -26,6 +29,8 @@ import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.state.StateView;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,6 +40,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -278,6 +284,43 @@ public final class RegionServer implements AutoCloseable {
                             ? new GatewayMessage.Busy(requestId)
                             : new GatewayMessage.Unknown(requestId, "the server has ended"));
         }
+    }
+
+    /** The other regions of the federation by name, each with its voters. */
+    public SortedMap<String, List<RegionMember>> otherRegions() {
+        ExternalLinks links = parts.forward();
+        return links == null ? Collections.emptySortedMap() : links.directory().regions();
+    }
+
+    /**
+     * Joins the federation of the region whose server has its lane at {@code address}, {@code host:port}. Either region
+     * is admitted again if it had left. Needs {@link ServerConfig.Discovery} in both. Completes like {@link #request},
+     * within 15 s.
+     */
+    public CompletableFuture<Answer> joinRegion(String address) {
+        Required.value("address", address);
+        return changeFederation((federation, onResponse) -> federation.join(address, onResponse));
+    }
+
+    /** Removes a region from the whole federation until it joins again. Completes like {@link #request}. */
+    public CompletableFuture<Answer> removeRegion(String name) {
+        Required.value("name", name);
+        return changeFederation((federation, onResponse) -> federation.remove(name, onResponse));
+    }
+
+    private CompletableFuture<Answer> changeFederation(BiConsumer<RegionFederation, Consumer<Answer>> change) {
+        CompletableFuture<Answer> response = new CompletableFuture<>();
+        ExternalLinks links = parts.forward();
+        if (links == null) {
+            response.complete(new GatewayMessage.Refused(0, Refusal.of(RefusalCode.REGION_NOT_FEDERATING, region)));
+        } else if (!post(
+                0,
+                response::complete,
+                open -> new LeaderMessage.DirectoryTask(() -> change.accept(links.directory(), open)))) {
+            response.complete(
+                    isRunning() ? new GatewayMessage.Busy(0) : new GatewayMessage.Unknown(0, "the server has ended"));
+        }
+        return response;
     }
 
     private boolean post(

@@ -81,19 +81,21 @@ public record ServerConfig(
      *     speaks for its own node only. Without certificates every client may
      * @param authoritativeRegion the region from which all others copy ACLs, namespaces, quotas and node pools; the
      *     same on all servers of the federation. Empty = each region has its own
+     * @param discovery whether regions beyond {@code regions}, and their present servers, are learned
      */
     public record Lanes(
             long federationId,
             String address,
             List<RegionLane> regions,
             boolean clientsOwnJobs,
-            String authoritativeRegion) {
+            String authoritativeRegion,
+            Discovery discovery) {
         /** No listening, no other region. */
         public static final Lanes NONE = new Lanes(1, "", List.of());
 
         /** Without an authoritative region. */
         public Lanes(long federationId, String address, List<RegionLane> regions, boolean clientsOwnJobs) {
-            this(federationId, address, regions, clientsOwnJobs, "");
+            this(federationId, address, regions, clientsOwnJobs, "", Discovery.OFF);
         }
 
         /** With clients that may own jobs. */
@@ -105,11 +107,36 @@ public record ServerConfig(
         public Lanes {
             regions = List.copyOf(regions);
             Required.value("Lanes.authoritativeRegion", authoritativeRegion);
+            Required.value("Lanes.discovery", discovery);
+        }
+
+        /** A copy with another discovery. */
+        public Lanes with(Discovery newDiscovery) {
+            return new Lanes(federationId, address, regions, clientsOwnJobs, authoritativeRegion, newDiscovery);
         }
 
         /** A copy with another authoritative region. */
         public Lanes withAuthoritativeRegion(String region) {
-            return new Lanes(federationId, address, regions, clientsOwnJobs, region);
+            return new Lanes(federationId, address, regions, clientsOwnJobs, region, discovery);
+        }
+    }
+
+    /**
+     * How a region learns of others ({@code engine/docs/operate/federation.md}); equal on all its servers.
+     *
+     * @param isEnabled whether regions with a server's certificate may join, and changes of their servers are followed
+     * @param joinAddresses servers of other regions, {@code host:port} of their lanes; each is tried until it is joined
+     */
+    public record Discovery(boolean isEnabled, List<String> joinAddresses) {
+        /** The configured regions are all, and keep their configured servers. */
+        public static final Discovery OFF = new Discovery(false, List.of());
+
+        /** Takes an ordered copy; refuses addresses unless it is enabled. */
+        public Discovery {
+            joinAddresses = Required.list("Discovery.joinAddresses", joinAddresses);
+            if (!isEnabled && !joinAddresses.isEmpty()) {
+                throw new IllegalArgumentException("joining " + joinAddresses + " needs discovery to be enabled");
+            }
         }
     }
 

@@ -27,6 +27,7 @@ import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerRole;
+import dev.steppe.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -141,7 +142,7 @@ final class ServerWiring {
                         world.entropy().get()));
         LeaderAgent leader = wired.leader();
         connectToWorld(leader);
-        ExternalLinks forward = forward(leader);
+        ExternalLinks forward = forward(raft, leader);
         wired.connect(forward);
         leader.connect(new RegionMembers(config, world.clock(), raft, forward, world.network() == null));
         if (config.isNonVoting()) {
@@ -227,24 +228,30 @@ final class ServerWiring {
         leader.beginEpochs(world.wallClock(), world.entropy().get());
     }
 
-    private @Nullable ExternalLinks forward(LeaderAgent leader) throws OperatingFault {
+    private @Nullable ExternalLinks forward(ShiftedLog raft, LeaderAgent leader) throws OperatingFault {
         ServerWorld.Network network = world.network();
         if (network == null || config.lanes().address().isEmpty()) {
             return null;
         }
+        // A later incarnation ends the links of an earlier one, and a second cluster with this region's name looks like
+        // one to the transport. Where regions may join, the directory decides instead.
+        long incarnation = config.lanes().discovery().isEnabled()
+                ? Long.MAX_VALUE
+                : world.wallClock().time();
         PeerIdentity self = new PeerIdentity(
                 config.lanes().federationId(),
                 config.region(),
                 PeerRole.SERVER,
                 config.raft().memberId(),
                 config.raft().clusterId(),
-                world.wallClock().time());
-        ExternalLinks forward = new ExternalLinks(
-                config,
-                network.forwardLane(self),
-                network.credentials() != null,
-                FailStop.of(world.haltSwitch()),
-                leader);
+                incarnation);
+        Transport lane = network.forwardLane(self);
+        FailStop failStop = FailStop.of(world.haltSwitch());
+        DirectoryStore store = new DirectoryStore(
+                config, raft, agentWiring.published(), leader, world.entropy().get());
+        RegionFederation directory = new RegionFederation(config, lane, failStop, leader, store, world.clock());
+        ExternalLinks forward =
+                new ExternalLinks(config, lane, network.credentials() != null, failStop, leader, directory);
         try {
             forward.open();
             return forward;

@@ -194,6 +194,27 @@ public enum RefusalCode {
             "version {version}, max_parallel {parallel}, stall after {stall} ms: none may be negative, the"
                     + " version at most {limit}"),
 
+    // Federation
+    REGION_NAME_TAKEN(
+            Category.WRONG_STATE,
+            "two clusters are called {region}, one at {known} and one at {second}: rename one of them, or remove the"
+                    + " one that is lost with server force-leave {region}"),
+    REGION_LEFT(Category.WRONG_STATE, "region {region} has left the federation: admit it again with server join"),
+    REGION_UNKNOWN(Category.NOT_FOUND, "region {region} is not in the federation: server members lists the regions"),
+    REGION_IS_OWN(Category.INVALID_REQUEST, "region {region} cannot remove itself: send this to another region"),
+    REGION_NOT_FEDERATING(Category.WRONG_STATE, "region {region} is configured with a fixed set of other regions"),
+    REGION_TOO_OLD_TO_JOIN(
+            Category.WRONG_STATE,
+            "region {region} has servers of an older build: upgrade all of them, or use other_region blocks"),
+    REGION_WITHOUT_ADDRESS(
+            Category.WRONG_STATE,
+            "a server of region {region} gives its address as {address}, which others cannot reach: set advertise.rpc"),
+    JOIN_OF_OWN_REGION(
+            Category.INVALID_REQUEST,
+            "the server at {address} is of a region called {region}, like this one: regions need different names, and"
+                    + " a server is added to its region with operator raft add-peer"),
+    JOIN_FAILED(Category.WRONG_STATE, "{address} was not joined: {reason}"),
+
     // Namespaces
     NAMESPACE_NOT_FOUND(Category.NOT_FOUND, "namespace \"{namespace}\" does not exist"),
     NAMESPACE_BUILT_IN(Category.WRONG_STATE, "namespace \"{namespace}\" always exists and cannot be deleted"),

@@ -9,7 +9,10 @@ import java.util.List;
  * cannot be enforced.
  */
 public interface RolloutWatcher extends AutoCloseable {
-    /** All regions that are federated with the own one, which is among them; called before {@link #onStart}. */
+    /**
+     * All regions that are federated with the own one, which is among them; called before {@link #onStart}, and when a
+     * region joins or leaves.
+     */
     default void onRegions(List<String> regions) {}
 
     /** This server now leads its region; {@link RolloutEvent.Changed} follows for every open rollout. */

@@ -1,0 +1,239 @@
+package dev.steppe.region;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.codec.MalformedBytes;
+import dev.steppe.keyvalue.FederatedRegion;
+import dev.steppe.keyvalue.FederatedRegion.Identity;
+import dev.steppe.keyvalue.FederatedRegion.Server;
+import dev.steppe.keyvalue.FederatedRegion.Standing;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.region.DirectoryMerge.Cause;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The directories of several regions, which exchange their rows in an order that the test chooses. */
+final class DirectoryMergeTest {
+    private long nextId = 1;
+
+    private final Cluster east = new Cluster("east", "e1");
+    private final Cluster west = new Cluster("west", "w1", "w2", "w3");
+    private final Cluster north = new Cluster("north", "n1");
+
+    private final class Cluster {
+        private final String name;
+        private DirectoryMerge directory;
+        private boolean findsOthersSilent;
+
+        private Cluster(String name, String... addresses) {
+            this.name = name;
+            long id = nextId++;
+            directory = new DirectoryMerge(
+                    new FederatedRegion(name, new Identity(id, id, 7), Standing.FIRST, 1, servers(addresses)),
+                    new TreeMap<>());
+        }
+
+        private FederatedRegion row(String region) {
+            return Objects.requireNonNull(directory.rows().get(region), region);
+        }
+
+        private List<FederatedRegion> rows() {
+            return List.copyOf(directory.rows().values());
+        }
+
+        private List<String> members() {
+            return rows().stream()
+                    .filter(row -> !row.hasLeft())
+                    .map(FederatedRegion::name)
+                    .toList();
+        }
+
+        private void moveTo(String... addresses) {
+            directory = new DirectoryMerge(row(name).withServers(servers(addresses)), directory.rows());
+        }
+
+        private Cluster restoredAt(String... addresses) {
+            Cluster restored = new Cluster(name, addresses);
+            Identity identity = new Identity(nextId++, row(name).identity().lineage(), 8);
+            restored.directory = new DirectoryMerge(
+                    new FederatedRegion(name, identity, row(name).standing(), 1, servers(addresses)), directory.rows());
+            return restored;
+        }
+
+        private @Nullable RefusalCode hears(Cluster sender) {
+            return hears(sender.name, sender.rows(), Cause.GOSSIP);
+        }
+
+        private @Nullable RefusalCode hears(String sender, List<FederatedRegion> rows, Cause cause) {
+            DirectoryMerge merge = directory.copy();
+            Refusal refusal = merge.merge(new DirectoryMerge.Sender(sender, findsOthersSilent, List.of()), rows, cause);
+            directory = refusal == null ? merge : directory;
+            return refusal == null ? null : refusal.code();
+        }
+
+        private @Nullable RefusalCode joins(Cluster other, Cause cause) {
+            DirectoryMerge beforeTrial = other.directory;
+            RefusalCode refusal = other.hears(name, rows(), cause);
+            other.directory = beforeTrial;
+            refusal = refusal == null ? hears(other.name, other.rows(), cause) : refusal;
+            return refusal == null ? other.hears(name, rows(), cause) : refusal;
+        }
+    }
+
+    private static List<Server> servers(String... addresses) {
+        return Arrays.stream(addresses)
+                .map(address -> new Server(address.charAt(1) - '0', address, ""))
+                .toList();
+    }
+
+    private void federate() {
+        assertNull(west.joins(east, Cause.OPERATOR_JOIN));
+        assertNull(north.joins(west, Cause.CONFIGURED_JOIN));
+        assertNull(east.hears(north));
+    }
+
+    @Test
+    void joiningOneRegionMakesAllKnown() {
+        federate();
+        for (Cluster cluster : List.of(east, west, north)) {
+            assertEquals(List.of("east", "north", "west"), cluster.members());
+        }
+    }
+
+    @Test
+    void regionsAgreeOnTheNewestServersHoweverGossipIsDelayed() {
+        federate();
+        Random random = new Random(31);
+        List<Cluster> all = List.of(east, west, north);
+        List<Runnable> sent = new ArrayList<>();
+        for (int step = 0; step < 500; step++) {
+            Cluster sender = all.get(random.nextInt(3));
+            sender.moveTo(sender.name.charAt(0) + "" + (1 + random.nextInt(9)));
+            List<FederatedRegion> rows = sender.rows();
+            all.stream()
+                    .filter(receiver -> !receiver.name.equals(sender.name))
+                    .forEach(receiver -> sent.add(() -> assertNull(receiver.hears(sender.name, rows, Cause.GOSSIP))));
+            sent.get(random.nextInt(sent.size())).run();
+        }
+        while (!sent.isEmpty()) {
+            sent.remove(random.nextInt(sent.size())).run();
+        }
+        for (Cluster cluster : all) {
+            assertEquals(List.of(east.row("east"), north.row("north"), west.row("west")), cluster.rows());
+        }
+    }
+
+    @Test
+    void aRegionThatLeftStaysOutUntilAnOperatorJoinsIt() {
+        federate();
+        east.directory.remove("west");
+        west.moveTo("w4");
+        assertNull(north.hears(west));
+        assertNull(east.hears(north));
+        assertNull(north.hears(east));
+        assertEquals(List.of("east", "north"), north.members());
+        assertEquals(RefusalCode.REGION_LEFT, north.hears(west));
+        assertEquals(RefusalCode.REGION_LEFT, west.joins(north, Cause.CONFIGURED_JOIN));
+        assertEquals(RefusalCode.REGION_LEFT, north.joins(west, Cause.CONFIGURED_JOIN));
+        assertEquals(RefusalCode.REGION_LEFT, west.restoredAt("w4").joins(north, Cause.CONFIGURED_JOIN));
+
+        assertNull(west.hears(north));
+        assertEquals(List.of(), west.members(), "it has learned that it left");
+
+        assertNull(west.joins(north, Cause.OPERATOR_JOIN));
+        assertNull(north.hears(east), "which has not heard of the join");
+        assertNull(east.hears(west));
+        for (Cluster cluster : List.of(east, west, north)) {
+            assertEquals(List.of("east", "north", "west"), cluster.members());
+        }
+    }
+
+    @Test
+    void aRegionThatNeverDescribedItselfCanLeave() {
+        east.directory.remove("west");
+        assertEquals(RefusalCode.REGION_LEFT, east.hears(west));
+        assertNull(east.joins(west, Cause.OPERATOR_JOIN));
+        assertEquals(east.rows(), west.rows());
+        assertFalse(east.row("west").hasLeft());
+    }
+
+    @Test
+    void refusesASecondClusterWithAKnownNameUntilTheFirstHasLeft() {
+        federate();
+        east.findsOthersSilent = true;
+        Cluster second = new Cluster("west", "x1");
+        Cluster south = new Cluster("south", "s1");
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, east.hears(second));
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, second.joins(east, Cause.OPERATOR_JOIN));
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, east.joins(second, Cause.OPERATOR_JOIN));
+        assertEquals(List.of("west"), second.members());
+        assertNull(south.joins(second, Cause.OPERATOR_JOIN));
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, south.joins(east, Cause.OPERATOR_JOIN));
+
+        east.directory.remove("west");
+        assertNull(south.joins(east, Cause.CONFIGURED_JOIN));
+        assertNull(north.hears(east));
+        assertEquals(servers("x1"), north.row("west").servers());
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, north.hears(west));
+    }
+
+    @Test
+    void aRestoredRegionSucceedsTheOriginalOnlyOnceThatIsSilent() {
+        federate();
+        Cluster restored = west.restoredAt("r1");
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, east.hears(restored));
+        east.findsOthersSilent = true;
+        assertNull(east.hears(restored));
+        assertNull(restored.hears(east));
+        assertNull(north.hears(restored));
+        assertEquals(servers("r1"), north.row("west").servers());
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, north.hears(west));
+    }
+
+    @Test
+    void anEmptyClusterSucceedsARegionAtMostOfItsAddresses() {
+        federate();
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, east.hears(new Cluster("west", "w1")));
+        Cluster rebuilt = new Cluster("west", "w1", "w2", "w9");
+        assertNull(rebuilt.hears(east));
+        assertNull(east.hears(rebuilt));
+        assertTrue(east.row("west").isSameCluster(rebuilt.row("west")));
+    }
+
+    @Test
+    void messagesKeepTheirBytes() throws MalformedBytes {
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        List<String> hex = new ArrayList<>();
+        for (DirectoryMessage message : List.of(
+                new DirectoryMessage.Hello(5),
+                new DirectoryMessage.Gossip(List.of()),
+                new DirectoryMessage.GossipRefused("no", List.of()),
+                new DirectoryMessage.JoinRequest(true, false, List.of()),
+                new DirectoryMessage.JoinResponse("", List.of()),
+                new DirectoryMessage.Gossip(west.rows()))) {
+            int length = DirectoryMessageCodec.encode(message, buffer);
+            assertTrue(DirectoryMessageCodec.accepts(buffer, 0, length));
+            assertEquals(message, DirectoryMessageCodec.decode(buffer, 0, length));
+            assertThrows(MalformedBytes.class, () -> DirectoryMessageCodec.decode(buffer, 0, length - 1));
+            assertTrue(assertThrows(MalformedBytes.class, () -> new RegionMessageCodec().decode(buffer, 0, length))
+                    .isUnsupported());
+            hex.add(HexFormat.of().formatHex(buffer.byteArray(), 0, length));
+        }
+        assertEquals(
+                List.of("0009010500000000000000", "00090200", "000903046e6f00", "000904010000", "0009050000"),
+                hex.subList(0, 5));
+    }
+}
