@@ -1,0 +1,316 @@
+package dev.steppe.agent.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.agent.http.Forwarder.Effect;
+import dev.steppe.agent.http.Forwarder.Terms;
+import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.HttpServer.Request;
+import dev.steppe.agent.http.HttpServer.Response;
+import dev.steppe.agent.tls.CertificateAuthority;
+import dev.steppe.agent.tls.ClientCertificates;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.transport.tls.TlsConfig;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A forwarder whose time the test advances, before HTTP servers whose responses the test gives. */
+@Timeout(120)
+final class ForwarderTest {
+    private static final String SECRET = "the secret";
+    private static final Terms READ = new Terms(0, Effect.NONE);
+    private static final Terms BLOCKING = new Terms(60_000, Effect.NONE);
+    private static final Terms WRITE = new Terms(0, Effect.RECEIPTED);
+    private static final Readiness CURRENT = new Readiness(false, 7);
+    private static final Readiness OLD = new Readiness(false, 0);
+    private static final Readiness LEADERLESS = new Readiness(true, 7);
+
+    private final Vertx loops = VertxHttpServer.loops();
+    private Forwarder forwarder = new Forwarder(loops, null);
+
+    @TempDir
+    private Path directory;
+
+    private record Received(Request request, Exchange exchange) {
+        void respond(String text) {
+            exchange.respond(Response.text(200, text));
+        }
+    }
+
+    /** Is silent until it is given a readiness. */
+    private final class Agent {
+        private final BlockingQueue<Received> requests = new LinkedBlockingQueue<>();
+        private final Semaphore probes = new Semaphore(0);
+        private final VertxHttpServer server;
+        private final String address;
+        private volatile CompletableFuture<Readiness> readiness = new CompletableFuture<>();
+
+        Agent(@Nullable HttpTls tls) throws OperatingFault {
+            VertxHttpServer.Binding binding = new VertxHttpServer.Binding("127.0.0.1", 0, 1 << 20);
+            server = VertxHttpServer.listen(loops, binding, tls, new OpenConnections(500, 500), this::handle);
+            address = "127.0.0.1:" + server.port();
+        }
+
+        private void handle(Request request, Exchange exchange) {
+            if (Readiness.isProbe(request)) {
+                CompletableFuture<Void> unused = readiness.thenAccept(state -> exchange.respond(state.response()));
+                probes.release();
+            } else {
+                requests.add(new Received(request, exchange));
+            }
+        }
+
+        Agent become(Readiness state) {
+            readiness.complete(state);
+            readiness = CompletableFuture.completedFuture(state);
+            return this;
+        }
+
+        Received take() throws InterruptedException {
+            return requests.take();
+        }
+
+        Received takeAndFreeze() throws InterruptedException {
+            Received received = take();
+            readiness = new CompletableFuture<>();
+            return received;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        VertxHttpServer.close(loops);
+    }
+
+    private Agent agent() throws OperatingFault {
+        return new Agent(null);
+    }
+
+    private static Destination region(String name, Agent... servers) {
+        return Destination.region(
+                name,
+                CompletableFuture.completedFuture(
+                        Arrays.stream(servers).map(server -> server.address).toList()));
+    }
+
+    private CompletableFuture<String> forward(Destination destination, Terms terms) {
+        return forward(destination, terms, Provenance.DIRECT, false);
+    }
+
+    private CompletableFuture<String> forward(Destination to, Terms terms, Provenance from, boolean lacksCertificate) {
+        String method = terms.effect() == Effect.NONE ? "GET" : "PUT";
+        ResponseCollector user = new ResponseCollector();
+        Request request = new Request(method, "/v1/jobs", "", null, "", from, SECRET, Content.NONE, lacksCertificate);
+        forwarder.forward(to, request, terms, user);
+        return user.response()
+                .thenApply(response ->
+                        response.status() + " " + new String(response.body().bytes(), UTF_8))
+                .toCompletableFuture();
+    }
+
+    private void tick(int count) {
+        for (int i = 0; i < count; i++) {
+            forwarder.tick();
+        }
+    }
+
+    @Test
+    void passesOverServersThatAreDeadSilentOrWithoutALeader() throws Exception {
+        Agent dead = agent();
+        Agent live = agent();
+        Agent leaderless = agent().become(LEADERLESS);
+        Destination west = region("west", dead, agent(), leaderless, live);
+        dead.server.close();
+
+        CompletableFuture<String> response = forward(west, WRITE);
+        leaderless.probes.acquire();
+        Received received = live.become(CURRENT).take();
+        assertEquals(SECRET, received.request().secret());
+        assertTrue(received.request().isForwarded());
+        received.respond("done");
+        assertEquals("200 done", response.get());
+    }
+
+    @Test
+    void usesAServerWithoutALeaderWhenThereIsNoOther() throws Exception {
+        Agent leaderless = agent().become(LEADERLESS);
+        Agent dead = agent();
+        dead.server.close();
+        CompletableFuture<String> response = forward(region("west", dead, leaderless), READ);
+        leaderless.take().respond("stale");
+        assertEquals("200 stale", response.get());
+    }
+
+    @Test
+    void repeatsAWriteUnderItsIdWhenItsServerFreezes() throws Exception {
+        Agent first = agent().become(CURRENT);
+        Agent second = agent();
+        CompletableFuture<String> response = forward(region("west", first, second), WRITE);
+        String writeId = first.takeAndFreeze().request().provenance().writeId();
+        assertTrue(writeId.startsWith("7/"), writeId);
+
+        second.become(CURRENT);
+        tick(ForwardedRequest.SUSPICION_TICKS);
+        Received repeated = second.take();
+        assertEquals(writeId, repeated.request().provenance().writeId());
+        repeated.respond("once");
+        assertEquals("200 once", response.get());
+    }
+
+    @Test
+    void repeatsAReadButNoWriteWhereEitherServerKeepsNoReceipts() throws Exception {
+        for (List<Readiness> builds : List.of(List.of(OLD, CURRENT), List.of(CURRENT, OLD))) {
+            Agent first = agent().become(builds.get(0));
+            Agent second = agent();
+            CompletableFuture<String> write = forward(region("west", first, second), WRITE);
+            first.take();
+            CompletableFuture<String> read = forward(region("west", first, second), READ);
+            first.take();
+
+            second.become(builds.get(1));
+            first.server.close();
+            assertTrue(write.get().startsWith("502 the outcome is not known: region west cannot be"), write.get());
+            second.take().respond("read");
+            assertEquals("200 read", read.get());
+            assertEquals(0, second.requests.size());
+        }
+    }
+
+    @Test
+    void sendsNoWriteToASilentRegionAndEndsItsRequestsAtTheDeadline() throws Exception {
+        Agent frozen = agent();
+        CompletableFuture<String> write = forward(region("west", frozen), WRITE);
+        CompletableFuture<String> query = forward(region("west", frozen), BLOCKING);
+        assertEquals("GET", frozen.take().request().method());
+
+        tick(ForwardedRequest.SILENCE_MAX_TICKS);
+        assertEquals("504 region west has not responded for 10 s", write.get());
+        assertEquals("504 region west has not responded for 10 s", query.get());
+        assertEquals(0, frozen.requests.size());
+    }
+
+    @Test
+    void keepsABlockingQueryWhileItsServerRespondsToProbesButNotForEver() throws Exception {
+        Agent live = agent().become(OLD);
+        Destination west = region("west", live);
+        CompletableFuture<String> query = forward(west, BLOCKING);
+        live.take();
+        tick(1);
+        live.probes.acquire();
+
+        int ticks = 1;
+        for (; !query.isDone(); ticks++) {
+            tick(1);
+            CompletableFuture<String> write = forward(west, WRITE); // It follows a probe, which has ended by then.
+            live.take().respond("done");
+            assertEquals("200 done", write.get());
+        }
+        assertEquals(60 + ForwardedRequest.RESPONSE_MAX_TICKS, ticks);
+        assertEquals("504 region west has not responded for 180 s", query.get());
+    }
+
+    @Test
+    void waitingRequestsHoldUpNeitherOtherRequestsNorOtherRegions() throws Exception {
+        Agent busy = agent().become(CURRENT);
+        for (int i = 0; i < 300; i++) {
+            CompletableFuture<String> unused = forward(region("west", busy), BLOCKING);
+            busy.take();
+        }
+        Destination silent = region("south", agent(), agent());
+        for (int i = 0; i < Forwarder.LASTING_MAX; i++) {
+            CompletableFuture<String> unused = forward(silent, BLOCKING);
+        }
+        assertEquals(
+                "503 4096 blocking queries and streams to region south are open already: try again",
+                forward(silent, BLOCKING).get());
+        CompletableFuture<String> brief = forward(silent, READ);
+
+        for (Terms terms : List.of(READ, BLOCKING, WRITE)) {
+            CompletableFuture<String> response = forward(region("west", busy), terms);
+            busy.take().respond("done");
+            assertEquals("200 done", response.get());
+        }
+        assertFalse(brief.isDone(), "it has a limit of its own");
+    }
+
+    @Test
+    void endsALoop() throws Exception {
+        Agent agent = agent();
+        Provenance way = Provenance.of(MultiMap.caseInsensitiveMultiMap().add("X-Steppe-Forwarded", "1"));
+        for (int hop = 1; hop < Provenance.HOPS_MAX; hop++) {
+            CompletableFuture<String> unused = forward(region("west", agent), READ, way, false);
+            way = agent.take().request().provenance();
+            assertTrue(way.hasPassedOldAgent());
+        }
+        String response = forward(region("west", agent), READ, way, false).get();
+        assertTrue(response.startsWith("500 the request was forwarded 4 times"), response);
+    }
+
+    private HttpTls tls(String holder) throws Exception {
+        String name = holder.replace('/', '-');
+        CertificateAuthority.in(directory)
+                .issue(name, new CertificateAuthority.Names("sched://steppe/" + holder, List.of()), 1);
+        return new HttpTls(
+                new TlsConfig.Pem(
+                        directory.resolve("ca.pem"),
+                        directory.resolve(name + ".pem"),
+                        directory.resolve(name + "-key.pem")),
+                ClientCertificates.OPTIONAL);
+    }
+
+    @Test
+    void sendsATokenOnlyToTheExpectedCertificateAndLendsItsOwnToNobody() throws Exception {
+        HttpTls own = tls("east/server");
+        forwarder = new Forwarder(loops, own);
+        AgentConnections connections = new AgentConnections(loops, own);
+        Agent client = new Agent(tls("west/client/5"));
+        Agent server = new Agent(tls("south/server"));
+
+        Destination node = Destination.node("west", "n5", 5, client.address);
+        for (boolean lacksCertificate : List.of(false, true)) {
+            CompletableFuture<String> unused = forward(node, READ, Provenance.DIRECT, lacksCertificate);
+            assertEquals(lacksCertificate, client.take().request().lacksCertificate());
+            CompletableFuture<?> unusedSocket = openSocket(connections, node, lacksCertificate);
+            assertEquals(lacksCertificate, client.take().request().lacksCertificate());
+        }
+        for (Destination other : List.of(
+                region("west", client), region("west", server), Destination.node("west", "n6", 6, client.address))) {
+            String response = forward(other, READ).get();
+            assertTrue(response.endsWith(AgentConnections.WRONG_CERTIFICATE), response);
+            Throwable fault = assertThrows(ExecutionException.class, openSocket(connections, other, false)::get);
+            while (fault.getCause() != null) {
+                fault = fault.getCause();
+            }
+            assertEquals(AgentConnections.WRONG_CERTIFICATE, fault.getMessage());
+        }
+        assertEquals(0, client.requests.size() + server.requests.size());
+    }
+
+    private static CompletableFuture<?> openSocket(AgentConnections connections, Destination to, boolean isKeyless) {
+        String address = to.addresses().toCompletableFuture().join().get(0);
+        return connections
+                .openSocket(
+                        new AgentConnections.Peer(address, to.identity(), isKeyless),
+                        "/exec",
+                        MultiMap.caseInsensitiveMultiMap())
+                .toCompletionStage()
+                .toCompletableFuture();
+    }
+}
