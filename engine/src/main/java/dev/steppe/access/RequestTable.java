@@ -39,6 +39,7 @@ final class RequestTable {
     private static final Map<Class<?>, Row<?>> ROWS = byType(
             ofNode(GatewayMessage.FindServers.class, (find, scope) -> null),
             ofNode(GatewayMessage.ReadRights.class, (read, scope) -> null),
+            ofNode(GatewayMessage.FindApiAddresses.class, (find, scope) -> null),
             ofNode(GatewayMessage.Beat.class, (beat, scope) -> scope.checkNodes(beat.nodeIds())),
             ofNode(GatewayMessage.Renew.class, (renew, scope) -> scope.checkNodes(renew.nodeIds())),
             ofNode(GatewayMessage.Sync.class, (sync, scope) -> scope.checkNodes(sync.nodeIds())),

@@ -127,12 +127,14 @@ public final class GatewayCodec {
     static final int READ_DISKS = 61;
     static final int READ_VARIABLES_WITH_PATHS = 70;
     static final int WATCH_VARIABLES_WITH_PATHS = 71;
+    private static final int FIND_API_ADDRESSES = 110;
     private static final int RELAYED = 199;
 
     /** Responses that found no number below {@link #READ}, from here on. */
     private static final int RELAYED_RESPONSE = 200;
 
     private static final int PROXY = 201;
+    private static final int API_ADDRESSES = 210;
 
     /** Six longs, a short, four empty strings, and an empty set of held resources. */
     private static final int ASSIGNMENT_MIN_BYTES = 57;
@@ -252,6 +254,8 @@ public final class GatewayCodec {
             writer.u8(READ_SHUTDOWN).i64(read.requestId()).i64(id.term()).i64(id.sequence());
         } else if (request instanceof ReadAllocationStates read) {
             writer.u8(READ_ALLOCATION_STATES).i64(read.requestId()).text(read.nodeId());
+        } else if (request instanceof GatewayMessage.FindApiAddresses find) {
+            writer.u8(FIND_API_ADDRESSES).i64(find.requestId());
         } else if (request instanceof FindServers find) {
             writer.u8(FIND_SERVERS).i64(find.requestId());
         } else if (request instanceof GatewayMessage.Relayed relayed) {
@@ -324,6 +328,8 @@ public final class GatewayCodec {
         } else if (response instanceof Rollout rollout) {
             writer.u8(ROLLOUT).i64(rollout.requestId()).text(rollout.problem());
             RolloutCodecs.REPORT.put(rollout.report(), writer);
+        } else if (response instanceof GatewayMessage.ApiAddresses found) {
+            writer.u8(API_ADDRESSES).i64(found.requestId()).texts(found.addresses());
         } else if (response instanceof Servers servers) {
             writer.u8(SERVERS).i64(servers.requestId()).i32(servers.leaderId());
             ServerCodecs.putPlaces(servers.servers(), writer);
@@ -420,6 +426,7 @@ public final class GatewayCodec {
             case RELAYED ->
                 new GatewayMessage.Relayed(
                         requestId, reader.i64(), reader.flag(), decodeRequest(relayedKind(), reader.i64(), buffer));
+            case FIND_API_ADDRESSES -> new GatewayMessage.FindApiAddresses(requestId);
             case FIND_SERVERS -> new FindServers(requestId);
             case READ -> new Read(requestId);
             case COLLECT -> new Collect(requestId);
@@ -521,6 +528,7 @@ public final class GatewayCodec {
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());
             case SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer));
             case ROLLOUT -> new Rollout(requestId, reader.text(), RolloutCodecs.REPORT.take(reader));
+            case API_ADDRESSES -> new GatewayMessage.ApiAddresses(requestId, reader.texts());
             case SERVERS -> new Servers(requestId, reader.i32(), ServerCodecs.takePlaces(reader));
             case PROXY ->
                 new GatewayMessage.Proxy(requestId, ServerCodecs.takePlace(reader), ServerCodecs.takePlaces(reader));

@@ -311,6 +311,19 @@ public sealed interface GatewayMessage {
      */
     record FindServers(long requestId) implements Ask {}
 
+    /** Requests where the servers of the region have the HTTP API. Older servers refuse it. */
+    @Internal
+    record FindApiAddresses(long requestId) implements Ask {}
+
+    /** The response to {@link FindApiAddresses}, each {@code host:port}. */
+    @Internal
+    record ApiAddresses(long requestId, List<String> addresses) implements Answer {
+        /** Takes an ordered copy. */
+        public ApiAddresses {
+            addresses = List.copyOf(addresses);
+        }
+    }
+
     /**
      * A linearizable read. Answered {@link Accepted} with an index: a view that contains it has everything that was
      * committed before this request.

@@ -65,6 +65,7 @@ public final class Tables {
             Quota.ASSIGNMENTS,
             SERVER_ADDRESSES,
             FederatedRegion.TABLE,
+            Receipts.TABLE,
             NON_VOTERS,
             TASK_STATES,
             RolloutGrant.TABLE,

@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.keyvalue.Receipts;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
@@ -232,13 +233,14 @@ final class GarbageCollector {
         return false;
     }
 
-    /** Deletes the rows of typed tables whose owner is gone, and expired tokens; returns whether all was scanned. */
+    /** Deletes the rows of typed tables whose owner is gone, and those that have expired; true when all was scanned. */
     private boolean scanKeyValues(StateView current, long nowMs, Consumer<Command> proposals) {
-        long expiredBeforeMs = current.timeline().wallMs(nowMs) - (isPassForced ? 0 : EXPIRED_TOKEN_AGE_MS);
+        long wallMs = current.timeline().wallMs(nowMs);
+        long expiredBeforeMs = wallMs - (isPassForced ? 0 : EXPIRED_TOKEN_AGE_MS);
         List<KeyValue> page = current.keyValues("", lastKey, LOOKS_MAX_COUNT);
         List<Write> deletions = new ArrayList<>();
         for (KeyValue row : page) {
-            if (Tables.isOrphan(current, row) || AclTables.isExpired(row, expiredBeforeMs)) {
+            if (Tables.isOrphan(current, row) || AclTables.isExpired(row, expiredBeforeMs) || Receipts.isExpired(row, wallMs)) {
                 // A row that is written meanwhile has an owner again; the next pass then finds the others.
                 deletions.add(Write.delete(row.key(), row.modifyIndex()));
             }

@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.access.RightsTransfer;
@@ -103,6 +104,11 @@ final class RequestHandler {
             onResponse.accept(EphemeralDisks.disks(read, view, tasks.forcedCollectionIndex()));
         } else if (message instanceof GatewayMessage.ReadRights read) {
             onResponse.accept(RightsTransfer.respond(read, view));
+        } else if (message instanceof GatewayMessage.FindApiAddresses find) {
+            List<String> addresses = Tables.SERVER_ADDRESSES.keys(view).stream()
+                    .map(memberId -> Tables.SERVER_ADDRESSES.valueOr(view, memberId, ""))
+                    .toList();
+            onResponse.accept(new GatewayMessage.ApiAddresses(find.requestId(), addresses));
         } else if (message instanceof GatewayMessage.ReadSpec read) {
             onResponse.accept(Assignments.spec(read, view));
         } else if (proposals.isFull() || reports.isFull() || taskStates.isFull()) {

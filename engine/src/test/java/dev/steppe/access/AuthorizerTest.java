@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 final class AuthorizerTest {
     private static final Set<String> OF_NODES = Set.of(
             "FindServers",
+            "FindApiAddresses",
             "Beat",
             "Renew",
             "Sync",

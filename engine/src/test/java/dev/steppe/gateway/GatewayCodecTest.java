@@ -116,6 +116,8 @@ final class GatewayCodecTest {
     /** Other builds read these bytes. */
     @Example
     void keepsTheFormOfMessagesAboutServers() {
+        assertEquals("016e0700000000000000", hex(new GatewayMessage.FindApiAddresses(7)));
+        assertEquals("01d20700000000000000020261", hex(new GatewayMessage.ApiAddresses(7, List.of("a"))));
         assertEquals("01280700000000000000", hex(new GatewayMessage.FindServers(7)));
         GatewayMessage.ServerPlace place = new GatewayMessage.ServerPlace(2, List.of("a:1"));
         assertEquals(

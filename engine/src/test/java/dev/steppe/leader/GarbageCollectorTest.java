@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.keyvalue.Receipts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -132,6 +133,20 @@ final class GarbageCollectorTest {
         passUntil(3 * HOUR_MS / 2);
         assertNull(view.keyValue(TaskStateKeys.of(ids.get(0))));
         assertNotNull(view.keyValue("namespace/web"));
+    }
+
+    @Test
+    void keepsAReceiptWhileItsWriteCanBeRepeatedEvenWhenForced() {
+        apply(new Command.RaiseLevel(1));
+        String key = view.timeline().wallMs(nowMs) + "/hash";
+        apply(new Command.WriteKeyValues(List.of(Receipts.TABLE.put(key, Opaque.of("claim"), 0))));
+        collector.start(view, nowMs);
+        passUntil(Receipts.VALID_MS);
+        collector.force(nowMs);
+        passUntil(Receipts.KEPT_MS);
+        assertNotNull(Receipts.TABLE.stored(view, key));
+        passUntil(HOUR_MS);
+        assertNull(Receipts.TABLE.stored(view, key));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.steppe.agent.process;
 
+import java.util.Objects;
 import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.routes.ApiOptions;
@@ -63,7 +64,7 @@ public final class AgentProcess implements AutoCloseable {
         List<MachineClient> machines = ownClient == null ? List.of() : List.of(ownClient.machine());
         RegionAccess access = ownServer != null
                 ? ownServer.access(machines)
-                : new ClientAccess(started.region(), Objects.requireNonNull(ownClient), placesOfClient(started));
+                : Objects.requireNonNull(ownClient).access(started);
         AgentConfig.Server own = started.server();
         ApiOptions options = new ApiOptions(
                 started.tls(),
@@ -82,10 +83,6 @@ public final class AgentProcess implements AutoCloseable {
                 machine -> machine.session().disks().connect(source -> opened.snapshot(started.region(), source)));
         address = opened.listen(
                 started.region(), started.http().host(), started.http().port());
-    }
-
-    private static RegionAccess.Places placesOfClient(AgentConfig config) {
-        return new RegionAccess.Places("", Collections.emptySortedMap(), config.name(), config.datacenter());
     }
 
     /** Files whose certificates end one day. */

@@ -1,5 +1,6 @@
 package dev.steppe.agent.process;
 
+import java.util.concurrent.CompletionStage;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RemoteRights;
@@ -21,10 +22,12 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A region of which only a client runs in this process: it knows its own allocations, and no state. Any thread. */
-record ClientAccess(String region, MachineClient machine, RemoteRights remoteRights, Places places, StateView view)
+record ClientAccess(
+        String region, MachineClient machine, RemoteRights remoteRights, Places places, ServerApiAddresses apiAddresses, StateView view)
         implements RegionAccess {
-    ClientAccess(String region, ClientRole client, Places places) {
-        this(region, client.machine(), client.rights(), places, new StateStore().view());
+    @Override
+    public CompletionStage<List<String>> findServers() {
+        return apiAddresses.find();
     }
 
     @Override

@@ -1,5 +1,8 @@
 package dev.steppe.agent.process;
 
+import dev.steppe.state.StateStore;
+import dev.steppe.agent.state.RegionAccess.Places;
+import java.util.Collections;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.HostAddress;
 import dev.steppe.agent.state.NodeClient;
@@ -34,10 +37,12 @@ final class ClientRole implements AutoCloseable {
 
     private final MachineClient machine;
     private final RemoteRights rights;
+    private final ServerApiAddresses apiAddresses;
     private final TcpLoops loops;
     private final AgentHost host;
 
-    private ClientRole(MachineClient machine, RemoteRights rights, TcpLoops loops, AgentHost host) {
+    private ClientRole(MachineClient machine, RemoteRights rights, ServerApiAddresses apiAddresses, TcpLoops loops, AgentHost host) {
+        this.apiAddresses = apiAddresses;
         this.machine = machine;
         this.rights = rights;
         this.loops = loops;
@@ -87,7 +92,7 @@ final class ClientRole implements AutoCloseable {
             AgentHost host = AgentHost.start(
                     "client", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), List.of(servers, session));
             return new ClientRole(
-                    machine, new RemoteRights(servers, world.clock(), directory.resolve("acl-enabled")), loops, host);
+                    machine, new RemoteRights(servers, world.clock(), directory.resolve("acl-enabled")), new ServerApiAddresses(servers, world.clock()), loops, host);
         } catch (OperatingFault | RuntimeException fault) {
             loops.close();
             throw fault;
@@ -133,12 +138,14 @@ final class ClientRole implements AutoCloseable {
                 .build();
     }
 
-    MachineClient machine() {
-        return machine;
+    /** How the API of an agent without a server reaches the region. */
+    ClientAccess access(AgentConfig config) {
+        Places places = new Places("", Collections.emptySortedMap(), config.name(), config.datacenter());
+        return new ClientAccess(config.region(), machine, rights, places, apiAddresses, new StateStore().view());
     }
 
-    RemoteRights rights() {
-        return rights;
+    MachineClient machine() {
+        return machine;
     }
 
     /** Whether the servers know this machine. */
