@@ -138,6 +138,7 @@ final class GarbageCollectorTest {
     @Test
     void keepsAReceiptWhileItsWriteCanBeRepeatedEvenWhenForced() {
         apply(new Command.RaiseLevel(1));
+        apply(new Command.BeginEpoch(1_000 * HOUR_MS, 1));
         String key = view.timeline().wallMs(nowMs) + "/hash";
         apply(new Command.WriteKeyValues(List.of(Receipts.TABLE.put(key, Opaque.of("claim"), 0))));
         collector.start(view, nowMs);

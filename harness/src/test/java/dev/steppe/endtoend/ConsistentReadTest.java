@@ -1,5 +1,9 @@
 package dev.steppe.endtoend;
 
+import dev.steppe.raft.api.RaftStatus;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -72,6 +76,55 @@ final class ConsistentReadTest {
                 assertEquals(1, nodeCount.get());
             }
         }
+    }
+
+    @Test
+    void aReadWaitsForALeader() throws Exception {
+        ServerWorld world = ServerWorld.real().with(new HaltSwitch.Recorder());
+        FederationConfig config = FederationConfig.ofAgents(List.of(REGION), 1, directory, ServerDefaults.work(1));
+        try (Federation servers = Federation.start(config, world, (region, view) -> {})) {
+            RegionServer leader = Eventually.value(() -> servers.leader(REGION), Optional::isPresent)
+                    .get();
+            RegionAccess real = new ServerAccess(
+                    REGION,
+                    leader,
+                    views -> {},
+                    List.of(),
+                    RegionAccess.Places.NONE,
+                    VariableKeys.own(directory.resolve("keys")));
+            // The election lasts until somebody checks whether it has ended.
+            AtomicBoolean isElecting = new AtomicBoolean();
+            InvocationHandler electing = (proxy, method, arguments) -> {
+                if (method.getName().equals("isReady")) {
+                    isElecting.set(false);
+                }
+                Object result = method.invoke(real, arguments);
+                return result instanceof RaftStatus status && isElecting.get() ? withoutLeader(status) : result;
+            };
+            RegionAccess access = (RegionAccess)
+                    Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {RegionAccess.class}, electing);
+            try (ApiServer server = new ApiServer(List.of(access), world.wallClock()::time)) {
+                ApiClient api = new ApiClient(server.listen(REGION, 0));
+                isElecting.set(true);
+                assertEquals(200, api.get("/v1/status/leader").status());
+            }
+        }
+    }
+
+    private static RaftStatus withoutLeader(RaftStatus status) {
+        return new RaftStatus(
+                status.memberId(),
+                RaftStatus.Role.FOLLOWER,
+                status.term(),
+                -1,
+                status.indexes(),
+                status.stateHash(),
+                status.durability(),
+                status.timing(),
+                status.group(),
+                status.disk(),
+                status.start(),
+                status.progress());
     }
 
     private static void register(RegionServer server, Node node) {
