@@ -127,14 +127,14 @@ public final class GatewayCodec {
     static final int READ_DISKS = 61;
     static final int READ_VARIABLES_WITH_PATHS = 70;
     static final int WATCH_VARIABLES_WITH_PATHS = 71;
-    private static final int FIND_API_ADDRESSES = 110;
+    static final int FIND_API_ADDRESSES = 110;
     private static final int RELAYED = 199;
 
     /** Responses that found no number below {@link #READ}, from here on. */
     private static final int RELAYED_RESPONSE = 200;
 
     private static final int PROXY = 201;
-    private static final int API_ADDRESSES = 210;
+    static final int API_ADDRESSES = 210;
 
     /** Six longs, a short, four empty strings, and an empty set of held resources. */
     private static final int ASSIGNMENT_MIN_BYTES = 57;
@@ -203,6 +203,7 @@ public final class GatewayCodec {
     private boolean putBySubject(GatewayMessage message) {
         return DiskCodecs.put(message, writer)
                 || RightsCodecs.put(message, writer)
+                || ServerCodecs.put(message, writer)
                 || VariableCodecs.put(message, writer);
     }
 
@@ -254,8 +255,6 @@ public final class GatewayCodec {
             writer.u8(READ_SHUTDOWN).i64(read.requestId()).i64(id.term()).i64(id.sequence());
         } else if (request instanceof ReadAllocationStates read) {
             writer.u8(READ_ALLOCATION_STATES).i64(read.requestId()).text(read.nodeId());
-        } else if (request instanceof GatewayMessage.FindApiAddresses find) {
-            writer.u8(FIND_API_ADDRESSES).i64(find.requestId());
         } else if (request instanceof FindServers find) {
             writer.u8(FIND_SERVERS).i64(find.requestId());
         } else if (request instanceof GatewayMessage.Relayed relayed) {
@@ -328,8 +327,6 @@ public final class GatewayCodec {
         } else if (response instanceof Rollout rollout) {
             writer.u8(ROLLOUT).i64(rollout.requestId()).text(rollout.problem());
             RolloutCodecs.REPORT.put(rollout.report(), writer);
-        } else if (response instanceof GatewayMessage.ApiAddresses found) {
-            writer.u8(API_ADDRESSES).i64(found.requestId()).texts(found.addresses());
         } else if (response instanceof Servers servers) {
             writer.u8(SERVERS).i64(servers.requestId()).i32(servers.leaderId());
             ServerCodecs.putPlaces(servers.servers(), writer);

@@ -211,7 +211,8 @@ public final class LeaderRequests {
         if (route.isServer() && link.peerVersion() == 0) {
             return Refusal.of(RefusalCode.LEADER_TOO_OLD, link.peer().memberId());
         }
-        if ((request instanceof GatewayMessage.FindServers || request instanceof GatewayMessage.FindApiAddresses) && link.peerVersion() == 0) {
+        if ((request instanceof GatewayMessage.FindServers || request instanceof GatewayMessage.FindApiAddresses)
+                && link.peerVersion() == 0) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "does not name the others");
         }
         if (OlderPeers.lacksNonVoters(request, link.peerLevel())) {

@@ -17,6 +17,18 @@ final class ServerCodecs {
 
     private ServerCodecs() {}
 
+    /** Writes a message about the servers' HTTP addresses; false for any other. */
+    static boolean put(GatewayMessage message, WireWriter writer) {
+        if (message instanceof GatewayMessage.FindApiAddresses find) {
+            writer.u8(GatewayCodec.FIND_API_ADDRESSES).i64(find.requestId());
+        } else if (message instanceof GatewayMessage.ApiAddresses found) {
+            writer.u8(GatewayCodec.API_ADDRESSES).i64(found.requestId()).texts(found.addresses());
+        } else {
+            return false;
+        }
+        return true;
+    }
+
     static void putMembers(List<MemberState> members, WireWriter writer) {
         writer.var(members.size());
         for (MemberState member : members) {

@@ -1,11 +1,11 @@
 package dev.steppe.leader;
 
-import dev.steppe.keyvalue.Receipts;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.GarbageCollectionRules;
 import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.Receipts;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -240,7 +240,9 @@ final class GarbageCollector {
         List<KeyValue> page = current.keyValues("", lastKey, LOOKS_MAX_COUNT);
         List<Write> deletions = new ArrayList<>();
         for (KeyValue row : page) {
-            if (Tables.isOrphan(current, row) || AclTables.isExpired(row, expiredBeforeMs) || Receipts.isExpired(row, wallMs)) {
+            if (Tables.isOrphan(current, row)
+                    || AclTables.isExpired(row, expiredBeforeMs)
+                    || Receipts.isExpired(row, wallMs)) {
                 // A row that is written meanwhile has an owner again; the next pass then finds the others.
                 deletions.add(Write.delete(row.key(), row.modifyIndex()));
             }

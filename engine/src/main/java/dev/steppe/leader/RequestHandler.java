@@ -1,6 +1,5 @@
 package dev.steppe.leader;
 
-import dev.steppe.keyvalue.Tables;
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.access.RightsTransfer;
@@ -16,6 +15,7 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Opaque;

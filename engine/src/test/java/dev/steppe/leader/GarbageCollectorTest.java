@@ -1,6 +1,5 @@
 package dev.steppe.leader;
 
-import dev.steppe.keyvalue.Receipts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -14,6 +13,7 @@ import dev.steppe.fsm.EngineFsm;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.NodePoolDetails;
+import dev.steppe.keyvalue.Receipts;
 import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.VariableLock;

@@ -1,9 +1,5 @@
 package dev.steppe.endtoend;
 
-import dev.steppe.raft.api.RaftStatus;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -19,16 +15,20 @@ import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
+import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.state.StateView;
 import dev.steppe.waiting.Eventually;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.waiting.Eventually;
-import dev.steppe.transport.tcp.PortReservations;
-import dev.steppe.processes.StartsProcesses;
 import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.processes.StartsProcesses;
+import dev.steppe.transport.tcp.PortReservations;
+import dev.steppe.waiting.Eventually;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -49,7 +49,8 @@ final class ForwardingTest {
     private Path directory;
 
     private static String server(String region, int id, String members, String otherRegion) {
-        return "region = \"%s\"\nserver {\nenabled = true\nid = %d\n%s\n}\n%s".formatted(region, id, members, otherRegion);
+        return "region = \"%s\"\nserver {\nenabled = true\nid = %d\n%s\n}\n%s"
+                .formatted(region, id, members, otherRegion);
     }
 
     private static String members(int... ports) {
@@ -99,7 +100,8 @@ final class ForwardingTest {
             ApiClient client = all.get(4);
 
             east.writeRepeatable("/v1/jobs?region=west", SERVICE);
-            JsonNode allocation = client.await("/v1/job/shop/allocations", ApiClient.allRowsHave("ClientStatus", "running"))
+            JsonNode allocation = client.await(
+                            "/v1/job/shop/allocations", ApiClient.allRowsHave("ClientStatus", "running"))
                     .get(0);
             assertEquals(0, east.await("/v1/jobs").size());
             String logs = "/v1/client/fs/logs/" + allocation.path("ID").asText()
@@ -114,7 +116,8 @@ final class ForwardingTest {
             }
             assertEquals(
                     allocation.path("NodeID"), client.read("/v1/agent/self").at("/stats/client/node_id"));
-            assertEquals("No path to region", client.get("/v1/jobs?region=north").text());
+            assertEquals(
+                    "No path to region", client.get("/v1/jobs?region=north").text());
 
             carriesOutARepeatedWriteOnce(all.get(1), all.get(2));
             east.done("DELETE", "/v1/job/shop?region=west", "");
@@ -166,7 +169,8 @@ final class ForwardingTest {
             assertEquals(1, east.await("/v1/jobs").size());
             assertTrue(east.get("/v1/agent/members").text().contains("server-1.east"));
             for (CompletableFuture<HttpResponse<String>> response : waiting) {
-                assertEquals("region west has not responded for 10 s", response.get().body());
+                assertEquals(
+                        "region west has not responded for 10 s", response.get().body());
             }
         }
     }

@@ -1,6 +1,5 @@
 package dev.steppe.agent.process;
 
-import java.util.Objects;
 import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.routes.ApiOptions;
@@ -15,7 +14,6 @@ import dev.steppe.transport.tls.TlsCredentials;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,5 @@
 package dev.steppe.agent.process;
 
-import java.util.concurrent.CompletionStage;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RemoteRights;
@@ -14,16 +13,21 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.raft.api.RaftStatus;
-import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A region of which only a client runs in this process: it knows its own allocations, and no state. Any thread. */
 record ClientAccess(
-        String region, MachineClient machine, RemoteRights remoteRights, Places places, ServerApiAddresses apiAddresses, StateView view)
+        String region,
+        MachineClient machine,
+        RemoteRights remoteRights,
+        Places places,
+        ServerApiAddresses apiAddresses,
+        StateView view)
         implements RegionAccess {
     @Override
     public CompletionStage<List<String>> findServers() {

@@ -1,11 +1,9 @@
 package dev.steppe.agent.process;
 
-import dev.steppe.state.StateStore;
-import dev.steppe.agent.state.RegionAccess.Places;
-import java.util.Collections;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.HostAddress;
 import dev.steppe.agent.state.NodeClient;
+import dev.steppe.agent.state.RegionAccess.Places;
 import dev.steppe.agent.state.RemoteRights;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.ClientConfig;
@@ -18,6 +16,7 @@ import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.IdleChoice;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.state.StateStore;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerRole;
 import dev.steppe.transport.tcp.TcpConfig;
@@ -25,6 +24,7 @@ import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
 import dev.steppe.transport.tls.TlsCredentials;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,7 +41,12 @@ final class ClientRole implements AutoCloseable {
     private final TcpLoops loops;
     private final AgentHost host;
 
-    private ClientRole(MachineClient machine, RemoteRights rights, ServerApiAddresses apiAddresses, TcpLoops loops, AgentHost host) {
+    private ClientRole(
+            MachineClient machine,
+            RemoteRights rights,
+            ServerApiAddresses apiAddresses,
+            TcpLoops loops,
+            AgentHost host) {
         this.apiAddresses = apiAddresses;
         this.machine = machine;
         this.rights = rights;
@@ -92,7 +97,11 @@ final class ClientRole implements AutoCloseable {
             AgentHost host = AgentHost.start(
                     "client", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), List.of(servers, session));
             return new ClientRole(
-                    machine, new RemoteRights(servers, world.clock(), directory.resolve("acl-enabled")), new ServerApiAddresses(servers, world.clock()), loops, host);
+                    machine,
+                    new RemoteRights(servers, world.clock(), directory.resolve("acl-enabled")),
+                    new ServerApiAddresses(servers, world.clock()),
+                    loops,
+                    host);
         } catch (OperatingFault | RuntimeException fault) {
             loops.close();
             throw fault;

@@ -61,7 +61,8 @@ final class ServerApiAddresses {
     }
 
     private void accept(Answer response, CompletableFuture<List<String>> result) {
-        if (response instanceof GatewayMessage.ApiAddresses found && !found.addresses().isEmpty()) {
+        if (response instanceof GatewayMessage.ApiAddresses found
+                && !found.addresses().isEmpty()) {
             known = found.addresses();
             result.complete(known);
         } else if (!known.isEmpty()) {
