@@ -102,7 +102,7 @@ final class AclRegion implements AutoCloseable {
     /** The secret of a new token with a policy of its own. */
     String token(String policy, String rules) throws Exception {
         policy(policy, rules);
-        return manage("PUT", "/v1/acl/token", "{'Type': 'client', 'Policies': ['" + policy + "']}")
+        return manage("PUT", "/v1/acl/token", "{'Type': 'client', 'Global': true, 'Policies': ['" + policy + "']}")
                 .path("SecretID")
                 .asText();
     }

@@ -36,11 +36,12 @@ final class StickyDiskTest {
 
     private LocalAgents agents;
     private OperatorClient api;
+    private AgentProcess server;
     private int serverPort;
     private String serverAddress;
 
     @BeforeEach
-    void startServer() throws Exception {
+    void startRegion() throws Exception {
         CertificateAuthority authority = CertificateAuthority.in(directory);
         authority.issue("server", new Names("sched://steppe/global/server/1", HOSTS), 1);
         authority.issue("operator", new Names("", HOSTS), 1);
@@ -49,9 +50,15 @@ final class StickyDiskTest {
         }
         serverPort = LocalAgents.firstOf(2);
         agents = new LocalAgents(directory);
-        AgentProcess server = start(
+        startServer("");
+    }
+
+    private void startServer(String settings) throws Exception {
+        server = start(
                 "server",
-                "server {\n enabled = true\n members = { \"1\" = \"127.0.0.1:%d\" }\n}".formatted(serverPort));
+                settings
+                        + "server {\n enabled = true\n members = { \"1\" = \"127.0.0.1:%d\" }\n}"
+                                .formatted(serverPort));
         serverAddress = server.address();
         api = new OperatorClient(serverAddress, directory, "operator");
     }
@@ -208,6 +215,33 @@ final class StickyDiskTest {
             api.send("PUT", "/v1/client/allocation/" + first + "/gc", "");
             return directoryCount("n1");
         });
+    }
+
+    @Test
+    void withAclsAgentsMigrateDataAndMakeVolumesByTheirCertificatesButNoUserDoes() throws Exception {
+        agents.end(server);
+        startServer("acl { enabled = true }\n");
+        put("/v1/acl/bootstrap", "{\"BootstrapSecret\": \"" + AclRegion.ROOT + "\"}");
+        api = api.withToken(AclRegion.ROOT);
+        String address = client("n1", "").address();
+        client("n2", "");
+        submit("Migrate", "a", "n1");
+        awaitOutput(allocation(0), "a a a");
+        submit("Migrate", "b", "n2");
+        awaitOutput(allocation(1), "a b a b b");
+
+        put("/v1/acl/policy/anonymous", """
+        {"Name": "anonymous", "Rules": "namespace \\"default\\" { capabilities = [\\"host-volume-write\\"] }"}""");
+        String node = read("/v1/allocation/" + allocation(0)).path("NodeID").asText();
+        api = api.withToken("");
+        put("/v1/volume/host/create", "{\"Volume\": {\"ID\": \"v\", \"Name\": \"v\", \"NodeID\": \"" + node + "\"}}");
+        for (OperatorClient user : List.of(api, new OperatorClient(address, directory, "operator"))) {
+            assertEquals(
+                    403,
+                    user.send("DELETE", "/v1/client/volume/v?node_id=" + node, "")
+                            .statusCode());
+        }
+        assertEquals(200, api.send("DELETE", "/v1/volume/host/v", "").statusCode());
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -34,10 +35,11 @@ import java.util.function.IntFunction;
  */
 public final class AclCostMain {
     private static final int FIRST_PORT = 14646;
-    private static final int WARMUP_TURNS = 20;
+    private static final int CONNECTIONS = 25;
+    private static final int WARMUP_TURNS = 60;
     private static final int TURNS = 41;
-    private static final int READS_PER_TURN = 200;
-    private static final int SUBMISSIONS_PER_TURN = 25;
+    private static final int READS_PER_TURN = 500;
+    private static final int SUBMISSIONS_PER_TURN = 50;
     private static final long POLL_MS = 50;
     private static final String POLICY = "{'Name': 'own', 'Rules': 'namespace \\'default\\' { policy = \\'write\\' }'}";
     private static final String JOB = """
@@ -46,12 +48,12 @@ public final class AclCostMain {
         """;
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    private final Connection plain;
-    private final Connection guarded;
+    private final Client plain;
+    private final Client guarded;
 
     private record Request(String method, String path, String body) {}
 
-    private AclCostMain(Connection plain, Connection guarded) {
+    private AclCostMain(Client plain, Client guarded) {
         this.plain = plain;
         this.guarded = guarded;
     }
@@ -61,8 +63,8 @@ public final class AclCostMain {
         Path directory = Path.of(arguments[0]).toAbsolutePath();
         try (AgentProcess off = start(directory, FIRST_PORT, "");
                 AgentProcess on = start(directory, FIRST_PORT + 10, "acl { enabled = true }");
-                Connection plain = new Connection(off.address());
-                Connection guarded = new Connection(on.address())) {
+                Client plain = new Client(off.address());
+                Client guarded = new Client(on.address())) {
             guarded.secret = secretIn(guarded.send(new Request("PUT", "/v1/acl/bootstrap", "")));
             guarded.send(new Request("PUT", "/v1/acl/policy/own", POLICY));
             guarded.secret = secretIn(
@@ -143,11 +145,10 @@ public final class AclCostMain {
                 (double) with.allocatedBytes() / without.allocatedBytes());
     }
 
-    private Usage measure(Connection connection, int firstNumber, int count, IntFunction<Request> request)
-            throws IOException {
+    private Usage measure(Client client, int firstNumber, int count, IntFunction<Request> request) throws IOException {
         Usage before = usageOfApi();
-        for (int i = 0; i < count; i++) {
-            connection.send(request.apply(firstNumber + i));
+        for (int i = 0; i < count; i += CONNECTIONS) {
+            client.sendOnAll(firstNumber + i, request);
         }
         return usageOfApi().since(before);
     }
@@ -166,13 +167,46 @@ public final class AclCostMain {
         return sum;
     }
 
-    /** Sends one request at a time, on the calling thread. Single quotes in a body stand for double ones. */
+    /** Connections to one server, each with one request at a time. */
+    private static final class Client implements AutoCloseable {
+        private final List<Connection> connections = new ArrayList<>();
+        private String secret = "";
+
+        Client(String address) throws IOException {
+            for (int i = 0; i < CONNECTIONS; i++) {
+                connections.add(new Connection(address));
+            }
+        }
+
+        String send(Request request) throws IOException {
+            connections.get(0).write(request, secret);
+            return connections.get(0).read();
+        }
+
+        /** Sends a request on every connection, and waits for the responses. */
+        void sendOnAll(int firstNumber, IntFunction<Request> request) throws IOException {
+            for (int i = 0; i < CONNECTIONS; i++) {
+                connections.get(i).write(request.apply(firstNumber + i), secret);
+            }
+            for (Connection connection : connections) {
+                connection.read();
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            for (Connection connection : connections) {
+                connection.close();
+            }
+        }
+    }
+
+    /** Writes and reads on the calling thread. Single quotes in a body stand for double ones. */
     private static final class Connection implements AutoCloseable {
         private static final String LENGTH = "content-length: ";
 
         private final Socket socket;
         private final BufferedReader in;
-        private String secret = "";
 
         Connection(String address) throws IOException {
             URI uri = URI.create(address);
@@ -181,7 +215,7 @@ public final class AclCostMain {
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
         }
 
-        String send(Request request) throws IOException {
+        void write(Request request, String secret) throws IOException {
             String text = request.method() + " " + request.path()
                     + " HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: AclCostMain\r\n"
                     + (secret.isEmpty() ? "" : "X-Nomad-Token: " + secret + "\r\n")
@@ -190,6 +224,9 @@ public final class AclCostMain {
                             : LENGTH + request.body().length() + "\r\n") + "\r\n"
                     + request.body().replace('\'', '"');
             socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
+        }
+
+        String read() throws IOException {
             String status = in.readLine();
             char[] body = new char[0];
             for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
@@ -200,12 +237,12 @@ public final class AclCostMain {
             for (int offset = 0; offset < body.length; ) {
                 int count = in.read(body, offset, body.length - offset);
                 if (count < 0) {
-                    throw new EOFException(request.path());
+                    throw new EOFException(status);
                 }
                 offset += count;
             }
             if (!status.contains(" 200 ")) {
-                throw new IOException(request.path() + ": " + status + ": " + new String(body));
+                throw new IOException(status + ": " + new String(body));
             }
             return new String(body);
         }

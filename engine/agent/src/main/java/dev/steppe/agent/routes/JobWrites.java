@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.PlanWriter;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.JobPlan;
 import dev.steppe.agent.routing.Call;
@@ -150,13 +151,21 @@ final class JobWrites {
      * A token without the capability here may have it in the region of the job.
      */
     private Rule submitting(Capability capability) {
-        return Rule.anywhere(capability).or((call, view) -> {
+        return Rule.anywhere(capability).or((call, view) -> mayHaveElsewhere(call, capability));
+    }
+
+    private boolean mayHaveElsewhere(Call call, Capability capability) {
+        try {
             JobRequest request = request(call);
             return request.reading() instanceof JobReading.Accepted accepted
                     && call.rightsIn(region(
                                     call, request.region(), accepted.job().multiregion()))
                             .allowsAnywhere(capability);
-        });
+        } catch (ServedElsewhere elsewhere) {
+            return true; // The request is forwarded, and that region checks it.
+        } catch (RequestRefused malformed) {
+            return false;
+        }
     }
 
     private List<Route> changes() {

@@ -30,6 +30,7 @@ final class TokenCheck implements Caller.Resolver {
     private final AclConfig config;
     private final LongSupplier wallClock;
     private final ScheduledExecutorService executor;
+    private final SecretHashes hashes = new SecretHashes();
 
     /** By region, for those with a server in this process. Look-up only. */
     private final Map<String, RightsCache> caches = new HashMap<>();
@@ -64,9 +65,14 @@ final class TokenCheck implements Caller.Resolver {
             return client == null ? Rights.DISABLED : client.rights(secret);
         }
         StateView view = region.access().view();
-        return config.isEnforced(AclTables.marker(view) != null)
-                ? cache.resolve(secret, view, wallClock.getAsLong())
-                : Rights.DISABLED;
+        return config.isEnforced(AclTables.marker(view) != null) ? resolve(cache, secret, view) : Rights.DISABLED;
+    }
+
+    private Rights resolve(RightsCache cache, String secret, StateView view) {
+        long nowMs = wallClock.getAsLong();
+        return secret.isEmpty()
+                ? cache.resolve(secret, view, nowMs)
+                : cache.resolveHash(hashes.of(secret), view, nowMs);
     }
 
     /** What the request must wait for before its rights are known; null if they are known now. */
