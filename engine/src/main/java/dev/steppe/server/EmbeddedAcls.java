@@ -56,7 +56,7 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock) implements Acls {
                 expirationTimeMs);
         Write write = AclTables.TOKENS.put(token.accessorId(), token, 0);
         return sender.onceCurrentIf(Rights::isManagement, view -> writeUnless(AclTables.missingRole(view, spec), write))
-                .thenApply(answer -> new Issued(answer, token.accessorId(), secret));
+                .thenApply(response -> new Issued(response, token.accessorId(), secret));
     }
 
     @Override

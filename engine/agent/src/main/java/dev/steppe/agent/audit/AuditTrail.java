@@ -38,13 +38,8 @@ import java.util.function.Consumer;
  */
 public final class AuditTrail {
     /** Their verb is that of a change only because they have a body. */
-    private static final Set<String> READS_WITH_BODY = Set.of(
-            "/v1/search",
-            "/v1/search/fuzzy",
-            "/v1/jobs/parse",
-            "/v1/jobs/statuses",
-            "/v1/validate/job",
-            "/v1/job/{job}/plan");
+    private static final Set<String> READS_WITH_BODY =
+            Set.of("/v1/search", "/v1/search/fuzzy", "/v1/jobs/parse", "/v1/validate/job", "/v1/job/{job}/plan");
 
     private static final Set<String> SENSITIVE_READS = Set.of(
             ApiPaths.REGION_SNAPSHOT,
