@@ -31,7 +31,7 @@ import java.util.function.IntFunction;
  * metered; the threads of the log and the scheduler, which ACLs do not concern, would only dilute the ratio.
  *
  * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.api.AclCostMain DIRECTORY}, with an empty
- * directory, and the ports from {@value #FIRST_PORT} free. Expected: no ratio above 1.05.
+ * directory, and the ports from {@value #FIRST_PORT} free. Expected: no ratio of times above 1.05.
  */
 public final class AclCostMain {
     private static final int FIRST_PORT = 14646;
