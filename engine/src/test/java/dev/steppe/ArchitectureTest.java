@@ -60,8 +60,9 @@ final class ArchitectureTest extends ArchitectureContract {
                 queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
                 region.spi       | API           | model.job model.rollout
                 region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue region.spi state
+                replication      | DETERMINISTIC | model.* command keyvalue region state
                 server.planning  | IO            | applier model.job raft.node.flight
-                leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue planner queue raft.api raft.quorum reconcile region region.spi runtime server.planning state state.table transport
+                leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue planner queue raft.api raft.quorum reconcile region region.spi replication runtime server.planning state state.table transport
                 multiregion      | DETERMINISTIC | model.* deadline region.spi
                 server           | IO            | *
                 """);

@@ -127,6 +127,9 @@ final class AclRows {
 
     private String violation(AclToken token) {
         String accessorId = token.accessorId();
+        if (AclTables.TOMBSTONES.stored(state, accessorId) != null) {
+            return "token " + accessorId + " has been deleted";
+        }
         AclToken before = readable(AclTables.TOKENS, state, accessorId);
         if (before != null && before.spec().isGlobal() != token.spec().isGlobal()) {
             return "cannot toggle global mode of " + accessorId;

@@ -39,6 +39,15 @@ public final class AclTables {
     /** The accessor of each token, by the hash of its secret. Only apply writes it, together with the token. */
     public static final KeyValueTable<String, String> ACCESSORS = table("accessor/", KeyCodec.NAME, RowCodec.TEXT);
 
+    /** The expiration times of deleted copies of global tokens, by accessor. Apply refuses to store such a token. */
+    public static final KeyValueTable<String, Long> TOMBSTONES = table(
+            "tombstone/",
+            KeyCodec.NAME,
+            RowCodec.json(
+                    1,
+                    timeMs -> new JsonFields().put("ExpirationTimeMs", timeMs.longValue()),
+                    fields -> fields.number("ExpirationTimeMs")));
+
     /** By the hash of the one-time secret. */
     public static final KeyValueTable<String, OneTimeToken> ONE_TIME_TOKENS =
             table("one-time/", KeyCodec.NAME, RowCodec.json(1, AclTables::fields, AclTables::oneTimeToken));
@@ -111,9 +120,13 @@ public final class AclTables {
                 .orElse("");
     }
 
-    /** Whether the row is a readable token or one-time token that has expired at {@code wallTimeMs}. */
+    /** Whether the row is a readable token, tombstone or one-time token that has expired at {@code wallTimeMs}. */
     public static boolean isExpired(KeyValue row, long wallTimeMs) {
         try {
+            if (TOMBSTONES.keyOf(row.key()) != null) {
+                long expirationTimeMs = TOMBSTONES.decode(row);
+                return expirationTimeMs != 0 && expirationTimeMs <= wallTimeMs;
+            }
             return (TOKENS.keyOf(row.key()) != null && TOKENS.decode(row).isExpiredAt(wallTimeMs))
                     || (ONE_TIME_TOKENS.keyOf(row.key()) != null
                             && ONE_TIME_TOKENS.decode(row).expirationTimeMs() <= wallTimeMs);

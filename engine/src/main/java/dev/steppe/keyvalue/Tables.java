@@ -74,6 +74,12 @@ public final class Tables {
             AclTables.ROLES,
             AclTables.TOKENS,
             AclTables.ACCESSORS,
+            AclTables.TOMBSTONES,
+            ReplicationHistory.TABLE,
+            ReplicationStatus.TABLE,
+            ReplicationStatus.COMPLETED,
+            ReplicationStatus.COPIES,
+            ReplicationStatus.REVOCATIONS,
             AclTables.ONE_TIME_TOKENS,
             AclTables.BOOTSTRAP,
             AclTables.ENABLED);

@@ -14,6 +14,7 @@ import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionDirectory;
 import dev.steppe.region.spi.RolloutWatcher;
 import dev.steppe.region.spi.RolloutWatcherProvider;
+import dev.steppe.replication.Authority;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeupSignal;
@@ -21,6 +22,7 @@ import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -185,6 +187,20 @@ public final class AgentWiring implements RoleListener {
                         plugin, state.regions(), raft, intent -> leader.post(new LeaderMessage.Intent(intent)));
         agents = new Agents(leader, planners, applier, watcher, pending);
         return agents;
+    }
+
+    /**
+     * Lets the server replicate with other regions. Call it after {@link #wire}, before the agents run.
+     *
+     * @param authoritativeRegion empty if there is none
+     * @param entropy for the leader agent alone
+     */
+    public void replicate(String authoritativeRegion, FederationTasks.RegionLinks links, Entropy entropy) {
+        Authority authority = new Authority(directory.own(), authoritativeRegion);
+        Objects.requireNonNull(agents)
+                .leader
+                .replication()
+                .connect(new ReplicationTasks.Wiring(authority, directory, links, entropy));
     }
 
     /** Publishes a view. A restore begins a term for the leader's tasks, which then know nothing of the old state. */

@@ -48,6 +48,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final Published<StateView> published;
     private final Proposals proposals;
     private final FederationTasks federation;
+    private final ReplicationTasks replication;
     private final LevelUpgrade levelUpgrade;
     private final NewRegionSettings newRegion;
     private final LeaderTasks leaderTasks;
@@ -102,6 +103,7 @@ public final class LeaderAgent implements WakeableAgent {
         published = parts.published();
         proposals = parts.proposals();
         federation = parts.federation();
+        replication = new ReplicationTasks(raft, proposals, inbox);
         levelUpgrade = new LevelUpgrade(raft, proposals);
         newRegion = new NewRegionSettings(proposals);
         leaderTasks = parts.leaderTasks();
@@ -180,6 +182,10 @@ public final class LeaderAgent implements WakeableAgent {
         return federation;
     }
 
+    ReplicationTasks replication() {
+        return replication;
+    }
+
     LeaderTasks tasks() {
         return leaderTasks;
     }
@@ -203,6 +209,7 @@ public final class LeaderAgent implements WakeableAgent {
         autopilot.lead(raft.logTimeMs());
         leaderTasks.lead(term, seen, raft.logTimeMs());
         federation.lead(term, seen);
+        replication.lead(term);
         hasLed = true;
         toLeader.onNewLeader();
     }
@@ -222,6 +229,7 @@ public final class LeaderAgent implements WakeableAgent {
             variables.watches().end(this::onRequest);
         }
         federation.follow(newLeaderId);
+        replication.follow(newLeaderId);
         toLeader.onNewLeader();
     }
 
@@ -236,6 +244,9 @@ public final class LeaderAgent implements WakeableAgent {
             return;
         }
         Refusal refusal = authorizer.authorize(request.principal(), request.message(), published.get());
+        if (refusal == null) {
+            refusal = replication.check(request.message(), published.get());
+        }
         if (refusal != null) {
             onResponse.accept(new GatewayMessage.Refused(requestId, refusal));
         } else if (request.message() instanceof GatewayMessage.FindServers) {
@@ -351,7 +362,7 @@ public final class LeaderAgent implements WakeableAgent {
             workCount += autopilot.doWork(seen, raft.logTimeMs());
             workCount += leaderTasks.doWork(raft.logTimeMs());
             leaderTasks.expireNodes(handledUntilMs);
-            workCount += federation.doWork() + group.doWork();
+            workCount += federation.doWork() + replication.doWork(published.get()) + group.doWork();
             nodeWatches.onForcedCollection(leaderTasks.forcedCollectionIndex());
             workCount += nodeWatches.doWork(seen, raft.logTimeMs());
             workCount += variables.watches().doWork(seen, raft.logTimeMs());

@@ -26,6 +26,7 @@ public sealed interface LeaderMessage {
                     Follow,
                     ReadReady,
                     ReadRefused,
+                    PullReadable,
                     LeaseConcluded,
                     LeaseFinished,
                     LeaseFailed,
@@ -72,6 +73,14 @@ public sealed interface LeaderMessage {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.federation().onReadRefused(token);
+        }
+    }
+
+    /** The linearizable read for the pull of another region has succeeded. */
+    record PullReadable(Runnable onReadable) implements Internal {
+        @Override
+        public void deliver(LeaderAgent leader) {
+            onReadable.run();
         }
     }
 
@@ -193,6 +202,7 @@ public sealed interface LeaderMessage {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.federation().onMessage(message, peer);
+            leader.replication().onMessage(message, peer);
         }
     }
 

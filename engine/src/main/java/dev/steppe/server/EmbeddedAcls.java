@@ -12,6 +12,7 @@ import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.replication.Authority;
 import dev.steppe.state.StateView;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.EpochClock;
 
 /** The ACLs of an {@link EmbeddedEngine}. Thread-safe. */
-record EmbeddedAcls(EngineSender sender, EpochClock wallClock) implements Acls {
+record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authority) implements Acls {
     @Override
     public CompletableFuture<EngineAnswer> putPolicy(AclPolicy policy) {
         return write(AclTables.POLICIES.put(Required.value("policy", policy).name(), policy, Command.ANY_INDEX));
@@ -75,7 +76,12 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock) implements Acls {
 
     @Override
     public CompletableFuture<EngineAnswer> deleteToken(String accessorId) {
-        return write(AclTables.TOKENS.delete(Required.value("accessorId", accessorId), Command.ANY_INDEX));
+        Required.value("accessorId", accessorId);
+        return sender.onceCurrentIf(Rights::isManagement, view -> {
+            AclToken revoker = sender.rights(view).token();
+            return sender.propose(new Command.WriteKeyValues(
+                    authority.tokenDeletion(view, accessorId, revoker == null ? "" : revoker.accessorId())));
+        });
     }
 
     @Override

@@ -119,7 +119,7 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public Acls acls() {
-        return new EmbeddedAcls(sender, wallClock);
+        return new EmbeddedAcls(sender, wallClock, server.authority());
     }
 
     @Override
@@ -429,8 +429,8 @@ final class EmbeddedEngine implements Engine {
         return new RegionGauges(settings.region())
                 .addLog(server.status())
                 .addRows(
-                        sender.viewIf(Rights::isManagement),
-                        allocation -> allocation.status().client())
+                        sender.viewIf(Rights::isManagement), row -> row.status().client())
+                .addReplication(server.authority(), server.view())
                 .addQueue(server.queue(), wallClock.time())
                 .toList();
     }

@@ -1,11 +1,13 @@
 package dev.steppe.server;
 
 import dev.steppe.api.Gauge;
+import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftGauges;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.replication.Authority;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -111,6 +113,24 @@ public final class RegionGauges {
         }
         byPool.forEach((pool, sums) -> QUEUE_GAUGES.forEach(
                 name -> add("steppe_queue_" + name, Map.of("node_pool", pool), sums.getOrDefault(name, 0.0))));
+        return this;
+    }
+
+    /** Adds the state of the replication, if another region is authoritative. */
+    public RegionGauges addReplication(Authority authority, StateView view) {
+        if (authority.isElsewhere()) {
+            ReplicationStatus status = ReplicationStatus.in(view);
+            String state = authority.stateIn(view).name().toLowerCase(Locale.ROOT);
+            for (String name : List.of("waiting", "following", "unreachable", "diverged")) {
+                add("steppe_replication_state", Map.of("state", name), name.equals(state) ? 1 : 0);
+            }
+            add("steppe_replication_index", Map.of(), (double) status.accepted().index());
+            add("steppe_replication_differences", Map.of(), status.differences().size());
+            add(
+                    "steppe_replication_pending_revocations",
+                    Map.of(),
+                    ReplicationStatus.REVOCATIONS.keys(view).size());
+        }
         return this;
     }
 

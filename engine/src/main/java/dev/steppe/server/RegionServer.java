@@ -22,6 +22,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.replication.Authority;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.CallbackFault;
 import dev.steppe.runtime.FailStop;
@@ -62,6 +63,7 @@ public final class RegionServer implements AutoCloseable {
 
     private final String name;
     private final String region;
+    private final Authority authority;
     private final ServerParts parts;
     private final AgentHost host;
     private final FailStop failStop;
@@ -91,6 +93,7 @@ public final class RegionServer implements AutoCloseable {
     private RegionServer(ServerConfig config, ServerParts parts, AgentHost host, Shutdown shutdown) {
         this.name = nameOf(config);
         region = config.region();
+        authority = new Authority(region, config.lanes().authoritativeRegion());
         this.parts = parts;
         this.host = host;
         failStop = shutdown.failStop();
@@ -212,6 +215,16 @@ public final class RegionServer implements AutoCloseable {
     public @Nullable String archiveFault() {
         Archive archive = parts.archive();
         return archive == null ? null : archive.fault();
+    }
+
+    /** The region from which all others copy ACLs, namespaces, quotas and node pools; empty if there is none. */
+    public String authoritativeRegion() {
+        return authority.source();
+    }
+
+    /** Which objects this region copies from another one. */
+    Authority authority() {
+        return authority;
     }
 
     /** Whether this server has led since it was opened: its state is then fully recovered. */

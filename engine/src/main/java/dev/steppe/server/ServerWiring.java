@@ -144,6 +144,12 @@ final class ServerWiring {
         connectToWorld(leader);
         ExternalLinks forward = forward(raft, leader);
         wired.connect(forward);
+        if (forward != null) {
+            agentWiring.replicate(
+                    config.lanes().authoritativeRegion(),
+                    forward,
+                    world.entropy().get());
+        }
         leader.connect(new RegionMembers(config, world.clock(), raft, forward, world.network() == null));
         if (config.isNonVoting()) {
             leader.neverVote(config.raft().members().stream()

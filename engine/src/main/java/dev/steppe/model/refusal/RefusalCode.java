@@ -283,6 +283,9 @@ public enum RefusalCode {
     GLOBAL_TOKEN_REQUIRED(Category.FORBIDDEN, "Permission denied: a job of several regions needs a global token"),
     DENIED_BY_REGION(Category.FORBIDDEN, "Permission denied in region {region}: {reason}"),
     ACL_INVALID(Category.INVALID_REQUEST, "{violation}"),
+    REGION_NOT_AUTHORITATIVE(
+            Category.INVALID_REQUEST,
+            "{kind} \"{name}\" is written in the authoritative region: send the request to {region}"),
 
     // Key-values
     KEY_INVALID(Category.INVALID_REQUEST, "{violation}");

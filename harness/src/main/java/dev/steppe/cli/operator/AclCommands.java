@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             AclTokenCommands.Bootstrap.class,
             AclPolicyCommands.class,
+            AclReplicationCommands.class,
             AclRoleCommands.class,
             AclTokenCommands.class
         })

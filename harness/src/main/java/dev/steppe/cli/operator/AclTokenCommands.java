@@ -256,8 +256,10 @@ final class AclTokenCommands extends CommandGroup {
 
         @Override
         int execute(AgentClient agent) throws OperatingFault, InterruptedException {
-            agent.delete(path(accessor));
-            print(root -> root.put("accessor", accessor), text -> text.line("token " + accessor + " deleted"));
+            String warning = agent.delete(path(accessor)).path("Warnings").asText("");
+            print(
+                    root -> root.put("accessor", accessor).put("warning", warning),
+                    text -> text.line(warning.isEmpty() ? "token " + accessor + " deleted" : warning));
             return 0;
         }
     }

@@ -11,6 +11,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.replication.Authority;
 import dev.steppe.server.RegionServer;
 import dev.steppe.state.StateView;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class ServerAccess implements RegionAccess {
     private final List<? extends NodeClient> clients;
     private final Places places;
     private final VariableCipher variables;
+    private final Authority authority;
 
     /**
      * Access through {@code server}.
@@ -50,6 +52,12 @@ public final class ServerAccess implements RegionAccess {
         this.clients = clients;
         this.places = places;
         variables = new VariableCipher(variableKeys);
+        authority = new Authority(region, server.authoritativeRegion());
+    }
+
+    @Override
+    public Authority authority() {
+        return authority;
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.Region.Attempt;
+import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
@@ -91,8 +92,15 @@ final class AclLoginRoutes {
         return Found.of(state, () -> ApiJson.tree(List.of()), Table.KEY_VALUES);
     }
 
+    /** A region that follows another one never bootstraps, except by a reset, which yields a local token. */
     private CompletionStage<Written> bootstrap(Call call) {
         AclRequests.rights(call);
+        RegionAccess access = call.region().access();
+        boolean isFollower = access.authority().isElsewhere();
+        if (isFollower && resetIndex(access.view()) == 0) {
+            ReplicationRoutes.forward(call);
+        }
+        AclToken.Spec spec = AclToken.Spec.management("Bootstrap Token");
         String given =
                 call.body().bytes().length == 0 ? "" : new Description(call.secretJson()).text("BootstrapSecret");
         String secret = given.isEmpty() ? UUID.randomUUID().toString() : given;
@@ -100,14 +108,14 @@ final class AclLoginRoutes {
         AclToken token = new AclToken(
                 UUID.randomUUID().toString(),
                 Secrets.hash(secret),
-                AclToken.Spec.management("Bootstrap Token").global(),
+                isFollower ? spec : spec.global(),
                 wallClock.getAsLong(),
                 0);
         return AclRequests.write(call, view -> {
                     KeyValue done = AclTables.BOOTSTRAP.stored(view, "");
-                    long resetIndex = done == null ? firstTokenIndex(view) : done.modifyIndex();
+                    long resetIndex = resetIndex(view);
                     AclRequests.check(
-                            resetIndex == 0 || isReset(resetIndex)
+                            (resetIndex == 0 && !isFollower) || isReset(resetIndex)
                                     ? ""
                                     : "ACL bootstrap already done (reset index: " + resetIndex + ")");
                     return List.of(
@@ -117,8 +125,12 @@ final class AclLoginRoutes {
                 .thenApply(attempt -> AclTokenRoutes.written(attempt, token.accessorId(), secret));
     }
 
-    /** Tokens that were not made by a bootstrap here, such as copies, end it as well; 0 if there are none. */
-    private static long firstTokenIndex(StateView view) {
+    /** 0 before the bootstrap. Tokens that no bootstrap has made here, such as copies, end it as well. */
+    private static long resetIndex(StateView view) {
+        KeyValue done = AclTables.BOOTSTRAP.stored(view, "");
+        if (done != null) {
+            return done.modifyIndex();
+        }
         List<KeyValue> first = view.keyValues(AclTables.TOKENS.prefix(), "", 1);
         return first.isEmpty() ? 0 : first.get(0).createIndex();
     }

@@ -16,6 +16,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KeyValueTable.Row;
+import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.Rights;
 import java.util.List;
@@ -110,11 +111,13 @@ final class AclPolicyRoutes {
                         : "failed to parse rules: " + text.problems().get(0));
         AclPolicy policy = new AclPolicy(name, body.text("Description"), body.text("Rules"), text.rules());
         AclRequests.check("policy", policy.violation());
+        ReplicationRoutes.forwardWrite(call, ReplicatedKind.POLICY, name);
         return write(call, AclTables.POLICIES.put(name, policy, Command.ANY_INDEX));
     }
 
     private static CompletionStage<Written> delete(Call call) {
         AclRequests.requireManagement(call);
+        ReplicationRoutes.forwardWrite(call, ReplicatedKind.POLICY, call.path("name"));
         return write(call, AclTables.POLICIES.delete(call.path("name"), Command.ANY_INDEX));
     }
 

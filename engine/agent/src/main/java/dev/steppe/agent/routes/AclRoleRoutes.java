@@ -18,6 +18,7 @@ import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KeyValueTable.Row;
+import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
@@ -127,6 +128,7 @@ final class AclRoleRoutes {
         String id = givenId.isEmpty() ? UUID.randomUUID().toString() : givenId;
         AclRole role = new AclRole(id, body.text("Name"), body.text("Description"), policies);
         AclRequests.check("role", role.violation());
+        ReplicationRoutes.forwardWrite(call, ReplicatedKind.ROLE, id);
         return AclRequests.write(call, view -> {
                     KeyValue stored = AclTables.ROLES.stored(view, id);
                     AclRequests.check(
@@ -142,6 +144,7 @@ final class AclRoleRoutes {
 
     private static CompletionStage<Written> delete(Call call) {
         AclRequests.requireManagement(call);
+        ReplicationRoutes.forwardWrite(call, ReplicatedKind.ROLE, call.path("id"));
         return AclRequests.write(call, view -> {
                     if (AclTables.ROLES.stored(view, call.path("id")) == null) {
                         throw new RequestRefused(ERROR, NO_ROLE);

@@ -7,6 +7,7 @@ import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiAclToken;
 import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiReplication;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
@@ -16,25 +17,31 @@ import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.Region.Attempt;
+import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
-import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KeyValueTable.Row;
+import dev.steppe.keyvalue.ReplicatedKind;
+import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.replication.Authority;
 import dev.steppe.state.StateView;
 import dev.steppe.text.DurationText;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Routes of ACL tokens. A secret is known only when it is made, and when the request itself carries it. */
@@ -57,8 +64,10 @@ final class AclTokenRoutes {
 
     private final AclConfig config;
     private final LongSupplier wallClock;
+    private final ReplicationWaits waits;
 
-    AclTokenRoutes(AclConfig config, LongSupplier wallClock) {
+    AclTokenRoutes(AclConfig config, LongSupplier wallClock, ReplicationWaits waits) {
+        this.waits = waits;
         this.config = config;
         this.wallClock = wallClock;
     }
@@ -87,7 +96,7 @@ final class AclTokenRoutes {
                 Route.write("PUT", TOKEN, "changes an ACL token", ApiAclToken.class, this::put)
                         .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
-                Route.write("DELETE", TOKEN, "deletes an ACL token", void.class, AclTokenRoutes::delete)
+                Route.write("DELETE", TOKEN, "deletes an ACL token", void.class, this::delete)
                         .needs(Rule.MANAGEMENT));
     }
 
@@ -148,6 +157,9 @@ final class AclTokenRoutes {
         String inPath = call.path("accessor");
         AclRequests.check(
                 inPath.isEmpty() || inPath.equals(accessorId) ? "" : "ACL token accessor does not match request path");
+        if (!accessorId.isEmpty() || body.json().path("Global").asBoolean()) {
+            ReplicationRoutes.forwardWrite(call, ReplicatedKind.TOKEN, accessorId);
+        }
         return accessorId.isEmpty() ? create(call, body) : update(call, body, accessorId);
     }
 
@@ -269,16 +281,38 @@ final class AclTokenRoutes {
                 : "expiration time cannot be " + bound + " in the future (was " + DurationText.ofMillis(ttlMs) + ")";
     }
 
-    private static CompletionStage<Written> delete(Call call) {
+    /** A copy is revoked here first, so that its deletion does not depend on the authoritative region. */
+    private CompletionStage<Written> delete(Call call) {
         AclRequests.requireManagement(call);
         String accessorId = call.path("accessor");
+        if (AclTables.TOKENS.stored(call.region().access().view(), accessorId) == null) {
+            ReplicationRoutes.forwardWrite(call, ReplicatedKind.TOKEN, accessorId);
+        }
+        Authority authority = call.region().access().authority();
+        String revokerId = Objects.requireNonNull(call.rights().token()).accessorId();
         return AclRequests.write(call, view -> {
                     AclRequests.check(
                             AclTables.TOKENS.stored(view, accessorId) == null
                                     ? "Cannot delete nonexistent tokens: " + accessorId
                                     : "");
-                    return List.of(AclTables.TOKENS.delete(accessorId, Command.ANY_INDEX));
+                    return authority.tokenDeletion(view, accessorId, revokerId);
                 })
-                .thenApply(attempt -> new Written(attempt.index(), null));
+                .thenCompose(attempt -> deleted(call.region().access(), accessorId, attempt.index()));
+    }
+
+    /** Gives a revocation the time to reach the authoritative region, and warns if it has not. */
+    private CompletionStage<Written> deleted(RegionAccess access, String accessorId, long index) {
+        Authority authority = access.authority();
+        BooleanSupplier isDeletedEverywhere =
+                () -> ReplicationStatus.REVOCATIONS.stored(access.view(), accessorId) == null;
+        if (isDeletedEverywhere.getAsBoolean()) {
+            return CompletableFuture.completedFuture(new Written(index, null));
+        }
+        ApiReplication.Revoked revoked = new ApiReplication.Revoked("the token is revoked in region "
+                + authority.region()
+                + ", but still valid elsewhere; region " + authority.source() + " deletes it when it can be reached,"
+                + " if your token is a global management token there");
+        return waits.until(isDeletedEverywhere)
+                .thenApply(unused -> new Written(index, isDeletedEverywhere.getAsBoolean() ? null : revoked));
     }
 }

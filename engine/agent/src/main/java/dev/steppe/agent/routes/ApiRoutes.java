@@ -6,6 +6,7 @@ import dev.steppe.agent.routing.OpenApi;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.RouteTable;
 import dev.steppe.agent.state.Regions;
+import dev.steppe.agent.state.StatePoller;
 import dev.steppe.agent.tls.CertificateWatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,9 @@ final class ApiRoutes {
         routes.addAll(AclPolicyRoutes.routes());
         routes.addAll(AclRoleRoutes.routes());
         routes.addAll(new AclLoginRoutes(options.acl(), wallClock).routes());
-        routes.addAll(new AclTokenRoutes(options.acl(), wallClock).routes());
+        routes.addAll(
+                new AclTokenRoutes(options.acl(), wallClock, new ReplicationWaits(new StatePoller(executor))).routes());
+        routes.addAll(ReplicationRoutes.routes());
         routes.addAll(VolumeRoutes.routes());
         routes.addAll(VolumeDirectories.routes());
         routes.addAll(SearchRoutes.routes());

@@ -98,6 +98,7 @@ public final class ApiServer implements AutoCloseable {
     private final Forwarder forwarder;
     private final Forwarding forwarding;
     private final StatePoller poller = new StatePoller(feeds);
+    private final ReplicationWaits replicationWaits = new ReplicationWaits(poller);
     private final RepeatedWrites repeatedWrites;
     private final ReadDispatcher reads;
     private final Regions regions;
@@ -326,6 +327,13 @@ public final class ApiServer implements AutoCloseable {
                     route.inputs(),
                     passed.options(),
                     tokens.caller(route, target, request, exchange));
+            if (!isLookedUp && TokenCheck.mayArrive(target, call.caller())) {
+                replicationWaits
+                        .until(() -> call.rightsIn(target).status() != Rights.Status.UNKNOWN)
+                        .thenRun(() -> compute(
+                                executorFor(request), List.of(exchange), () -> handle(own, request, exchange, true)));
+                return;
+            }
             certificateCheck.require(request, call.rights());
             call.authorize(target.access().view());
             Admitted admitted = new Admitted(route, call, passed.warnings(), request);

@@ -50,6 +50,7 @@ final class MetricsRoute {
             StateView view = region.feed().state().view();
             found.addLog(region.access().status())
                     .addRows(view, allocation -> ReportedTasks.status(view, allocation))
+                    .addReplication(region.access().authority(), view)
                     .addQueue(region.access().queue(), wallClock.getAsLong());
         }
         for (CertificateWatch.Term term : certificates.terms()) {

@@ -16,6 +16,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.Namespaces;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -97,6 +98,7 @@ final class NamespaceRoutes {
     private static CompletionStage<Written> put(Call call) {
         Description wanted = new Description(call.json());
         String name = wanted.name(call.path("name"));
+        ReplicationRoutes.forwardWrite(call, ReplicatedKind.NAMESPACE, name);
         for (String member : List.of("NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration")) {
             wanted.refuseIfSet(member, "Steppe's namespaces have no such rules; leave it out");
         }
@@ -119,6 +121,7 @@ final class NamespaceRoutes {
     }
 
     private static CompletionStage<Written> delete(Call call) {
+        ReplicationRoutes.forwardWrite(call, ReplicatedKind.NAMESPACE, call.path("name"));
         Write deletion = Namespace.TABLE.delete(call.path("name"), Command.ANY_INDEX);
         call.region().checkUndeclared(state -> Namespaces.check(state, deletion));
         StateView view = call.region().access().view();

@@ -18,6 +18,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.NodePoolDetails;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
@@ -128,6 +129,7 @@ final class NodePoolRoutes {
             throw call.region()
                     .refused(Refusal.of(RefusalCode.POOL_NOT_WRITABLE, name), RefusalResponses.Operation.OTHER);
         }
+        ReplicationRoutes.forwardWrite(call, ReplicatedKind.NODE_POOL, name);
         JsonNode scheduler = wanted.json().path("SchedulerConfiguration");
         JsonNode oversubscription = scheduler.path("MemoryOversubscriptionEnabled");
         NodePool pool = new NodePool(
@@ -162,6 +164,7 @@ final class NodePoolRoutes {
 
     private static CompletionStage<Written> delete(Call call) {
         String name = call.path("pool");
+        ReplicationRoutes.forwardWrite(call, ReplicatedKind.NODE_POOL, name);
         return propose(
                 call.region(),
                 new Command.DropNodePool(name),

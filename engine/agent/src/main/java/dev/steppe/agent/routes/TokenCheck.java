@@ -14,6 +14,7 @@ import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RemoteRights;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.model.acl.Secrets;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +66,9 @@ final class TokenCheck implements Caller.Resolver {
             return client == null ? Rights.DISABLED : client.rights(secret);
         }
         StateView view = region.access().view();
-        return config.isEnforced(AclTables.marker(view) != null) ? resolve(cache, secret, view) : Rights.DISABLED;
+        boolean hasAcls =
+                AclTables.marker(view) != null || region.access().authority().isAwaitedIn(view);
+        return config.isEnforced(hasAcls) ? resolve(cache, secret, view) : Rights.DISABLED;
     }
 
     private Rights resolve(RightsCache cache, String secret, StateView view) {
@@ -81,6 +84,13 @@ final class TokenCheck implements Caller.Resolver {
         ClientTokens client = clients.get(region.name());
         boolean needsRights = route.rule() != Rule.ANYONE || request.lacksCertificate();
         return client != null && needsRights ? client.lookUp(request.secret()) : null;
+    }
+
+    /** Whether the secret may be that of a global token which is still on its way to this server. */
+    static boolean mayArrive(Region region, Caller caller) {
+        return caller.rights().status() == Rights.Status.UNKNOWN
+                && !region.access().authority().source().isEmpty()
+                && Secrets.isUuid(caller.secret());
     }
 
     /** The sender of a request to {@code route}; {@link Call#authorize} decides whether it may proceed. */

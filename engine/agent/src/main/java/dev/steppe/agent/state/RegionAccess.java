@@ -16,6 +16,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.replication.Authority;
 import dev.steppe.state.StateView;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +32,11 @@ import org.jspecify.annotations.Nullable;
 public interface RegionAccess {
     /** The name of the region. */
     String region();
+
+    /** What the region copies from another one. */
+    default Authority authority() {
+        return new Authority(region(), "");
+    }
 
     /** The newest state that is known here. */
     StateView view();

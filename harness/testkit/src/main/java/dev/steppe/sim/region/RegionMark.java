@@ -75,7 +75,17 @@ enum RegionMark {
     /** Such an allocation was back in time. */
     ALLOCATION_RECONNECTED,
     /** A client without servers stopped an allocation. */
-    STOPPED_ON_CLIENT;
+    STOPPED_ON_CLIENT,
+    /** A global token was revoked outside the authoritative region. */
+    TOKEN_REVOKED,
+    /** The same while the authoritative region was lost. */
+    REVOKED_WITHOUT_AUTHORITY,
+    /** The authoritative region came back with an older state. */
+    AUTHORITY_RESTORED,
+    /** The authoritative region came back without a state. */
+    AUTHORITY_EMPTIED,
+    /** An operator accepted such a state. */
+    REPLICATION_RESUMED;
 
     /** The name in reports: lower case, with hyphens. */
     String label() {

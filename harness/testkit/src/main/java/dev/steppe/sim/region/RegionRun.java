@@ -1,15 +1,13 @@
 package dev.steppe.sim.region;
 
-import dev.steppe.base.InvariantBroken;
 import dev.steppe.check.InvariantViolated;
-import dev.steppe.sim.SeedOutcome.Failure;
 import dev.steppe.sim.Trace;
 import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One run, from empty logs to a release that serves everywhere. */
-final class RegionRun {
+final class RegionRun implements SimRun {
     /** When the next event may happen: after a while, or before the one before it has had its effect. */
     private static final List<Long> EVENT_GAPS_MS = List.of(900L, 40L, 150L);
 
@@ -44,43 +42,25 @@ final class RegionRun {
         operator = new SimOperator(world);
     }
 
-    RegionWorld world() {
+    @Override
+    public RegionWorld world() {
         return world;
     }
 
-    Trace trace() {
+    @Override
+    public Trace trace() {
         return trace;
     }
 
-    /** Runs to the end; returns the broken rule, or null. */
-    @Nullable
-    Failure play() {
-        Failure failure = null;
-        QuietLog quiet = new QuietLog();
-        try {
-            begin();
-            world.course().calm(false);
-            happen();
-            troubleNodes(world.regions().get(world.regions().size() - 1));
-            operator.submit(world.regions().get(0), world.setting().regions());
-            world.run(faultsMs, () -> false);
-            new RestPhase(world, operator).run();
-            for (SimRegion region : world.regions()) {
-                if (region.log().replayedHash() != region.log().stateHash()) {
-                    throw new InvariantViolated("S15", "a second replica of " + region.name() + " has another state");
-                }
-            }
-        } catch (InvariantViolated violation) {
-            failure = new Failure(violation.invariant(), violation.detail(), trace.eventCount());
-        } catch (InvariantBroken broken) {
-            failure = new Failure("P7", String.valueOf(broken.getMessage()), trace.eventCount());
-        } finally {
-            quiet.restore();
-        }
-        if (failure != null) {
-            world.tell("all", "violates " + failure.invariant() + ": " + failure.detail());
-        }
-        return failure;
+    @Override
+    public void runPhases() {
+        begin();
+        world.course().calm(false);
+        happen();
+        troubleNodes(world.regions().get(world.regions().size() - 1));
+        operator.submit(world.regions().get(0), world.setting().regions());
+        world.run(faultsMs, () -> false);
+        new RestPhase(world, operator).run();
     }
 
     /** Every region serves a first release. */

@@ -6,12 +6,18 @@ import dev.steppe.sim.Simulation;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The world of several regions, for {@link Simulation}. */
 public final class RegionSimulation {
+    /** Creates the runs of one kind. */
+    interface Scenario {
+        SimRun create(Course course, Rates rates, long faultsMs, @Nullable PrintWriter lines);
+    }
+
     private RegionSimulation() {}
 
     /** {@link Simulation#run} for this world. */
@@ -22,18 +28,36 @@ public final class RegionSimulation {
     }
 
     /**
-     * Runs one seed.
+     * Runs one seed: rollouts, and then replication in a world of its own.
      *
      * @param safetyNs simulated duration of the phase with faults
      * @param lines receives a line for each event; null for none
      */
     static SeedOutcome play(long seed, long safetyNs, @Nullable PrintWriter lines) {
+        SeedOutcome rollouts = play(RegionRun::new, seed, safetyNs, lines);
+        if (rollouts.failure() != null) {
+            return rollouts;
+        }
+        SeedOutcome replication = play(ReplicationRun::new, seed, safetyNs, lines);
+        SortedMap<String, Long> coverage = new TreeMap<>(rollouts.coverage());
+        replication.coverage().forEach((mark, count) -> coverage.merge(mark, count, Long::sum));
+        return new SeedOutcome(
+                seed,
+                replication.failure(),
+                31 * rollouts.traceHash() + replication.traceHash(),
+                rollouts.eventCount() + replication.eventCount(),
+                rollouts.virtualNs() + replication.virtualNs(),
+                coverage);
+    }
+
+    /** Runs one seed of one scenario. */
+    static SeedOutcome play(Scenario scenario, long seed, long safetyNs, @Nullable PrintWriter lines) {
         long faultsMs = TimeUnit.NANOSECONDS.toMillis(safetyNs);
         Course course = Course.random(seed);
-        RegionRun run = new RegionRun(course, Rates.of(seed), faultsMs, lines);
+        SimRun run = scenario.create(course, Rates.of(seed), faultsMs, lines);
         Failure failure = run.play();
         if (failure != null) {
-            failure = withSteps(failure, course.deviations(), faultsMs);
+            failure = withSteps(scenario, failure, course.deviations(), faultsMs);
         }
         return new SeedOutcome(
                 seed,
@@ -45,12 +69,13 @@ public final class RegionSimulation {
     }
 
     /** The failure with the steps of a shorter run that breaks the same rule. */
-    private static Failure withSteps(Failure failure, SortedMap<String, Integer> deviations, long faultsMs) {
+    private static Failure withSteps(
+            Scenario scenario, Failure failure, SortedMap<String, Integer> deviations, long faultsMs) {
         SortedMap<String, Integer> shortest = Shrinker.shrink(deviations, candidate -> {
-            Failure other = replay(candidate, faultsMs).play();
+            Failure other = replay(scenario, candidate, faultsMs).play();
             return other != null && other.invariant().equals(failure.invariant());
         });
-        RegionRun run = replay(shortest, faultsMs);
+        SimRun run = replay(scenario, shortest, faultsMs);
         run.play();
         return new Failure(
                 failure.invariant(),
@@ -59,7 +84,7 @@ public final class RegionSimulation {
                 run.world().steps());
     }
 
-    private static RegionRun replay(SortedMap<String, Integer> deviations, long faultsMs) {
-        return new RegionRun(Course.of(deviations), Rates.NONE, faultsMs, null);
+    private static SimRun replay(Scenario scenario, SortedMap<String, Integer> deviations, long faultsMs) {
+        return scenario.create(Course.of(deviations), Rates.NONE, faultsMs, null);
     }
 }

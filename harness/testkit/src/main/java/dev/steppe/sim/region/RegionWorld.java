@@ -52,11 +52,18 @@ final class RegionWorld {
     private final TreeSet<String> cutOff = new TreeSet<>();
     private final List<String> steps = new ArrayList<>();
     private final RolloutChecker checker;
+    private Observer observer = (region, before, after) -> {};
     private @Nullable InvariantViolated violation;
     private long nowNs;
     private long sentCount;
+    private long uniqueCount;
     private int eventsInSecond;
     private final long eventsMax;
+
+    /** Sees every entry of every log. */
+    interface Observer {
+        void applied(SimRegion region, StateView before, StateView after);
+    }
 
     RegionWorld(Course course, Rates rates, Setting setting, Trace trace, SimPlugin plugin, SimFleet fleet) {
         this.fleet = fleet;
@@ -79,6 +86,11 @@ final class RegionWorld {
                         * regions.stream()
                                 .mapToLong(region -> region.nodes().size())
                                 .sum();
+    }
+
+    /** Has {@code newObserver} check entries, besides the checker of rollouts. */
+    void observe(Observer newObserver) {
+        observer = newObserver;
     }
 
     Course course() {
@@ -116,6 +128,11 @@ final class RegionWorld {
 
     long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(nowNs);
+    }
+
+    /** Stands for a random number, which does not repeat itself. */
+    long uniqueNumber() {
+        return ++uniqueCount;
     }
 
     long nowNs() {
@@ -276,5 +293,6 @@ final class RegionWorld {
             trace.write(nowNs, region.name(), "applies " + after.index() + " " + command);
         }
         checker.check(region, command, before, after);
+        observer.applied(region, before, after);
     }
 }

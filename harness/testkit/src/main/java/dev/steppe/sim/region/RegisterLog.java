@@ -118,9 +118,23 @@ final class RegisterLog {
         return outcome;
     }
 
+    /** A log with the first {@code entryCount} entries, which its observer does not see again. */
+    RegisterLog backup(long entryCount) {
+        RegisterLog backup = new RegisterLog(observer);
+        backup.entries.addAll(entries.subList(0, (int) entryCount));
+        backup.replayInto(backup.fsm);
+        backup.lastTimeMs = lastTimeMs;
+        return backup;
+    }
+
     /** The hash of the state that a second replica has after the same entries. */
     long replayedHash() {
         EngineFsm replica = EngineFsm.ofLog(unused -> {}, HistorySink.NONE);
+        replayInto(replica);
+        return replica.stateHash();
+    }
+
+    private void replayInto(EngineFsm replica) {
         long index = 0;
         for (Applied entry : entries) {
             index++;
@@ -131,7 +145,6 @@ final class RegisterLog {
                     entry.bytes().capacity());
             replica.applied(index, entry.logTimeMs());
         }
-        return replica.stateHash();
     }
 
     long stateHash() {

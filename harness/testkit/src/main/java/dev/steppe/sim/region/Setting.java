@@ -4,6 +4,8 @@ import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.RolloutStrategy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What stays the same during a run.
@@ -71,6 +73,13 @@ record Setting(
                 12_000,
                 isOneLostForGood || course.draw("unread regions", 2) == 0,
                 isOneLostForGood);
+    }
+
+    /** The setting of a calm day with {@code regionCount} regions. */
+    static Setting calm(int regionCount) {
+        Course course = Course.of(new TreeMap<>(Map.of(REGIONS, regionCount - 1)));
+        course.calm(false);
+        return of(course);
     }
 
     private static RolloutStrategy strategy(Course course, int regionCount) {

@@ -28,10 +28,12 @@ final class SimRegion {
     private final RegionWorld world;
     private final String name;
     private final int position;
-    private final RegisterLog log;
-    private final List<SimServer> servers;
+    private final SortedMap<String, List<Integer>> members;
     private final TaskChecker taskChecker;
     private final List<SimNode> nodes;
+    private RegisterLog log;
+    private List<SimServer> servers;
+    private String authoritativeRegion = "";
     private @Nullable SimServer leader;
     private long term;
     private boolean isDown;
@@ -45,13 +47,35 @@ final class SimRegion {
         // No two clocks show the same time, or run equally fast.
         clockBaseMs = 10_000_000L * (position + 1);
         log = new RegisterLog(this::applied);
-        servers = List.of(
-                new SimServer(this, 1, new RegionDirectory(name, 1, members)),
-                new SimServer(this, 2, new RegionDirectory(name, 2, members)));
+        this.members = members;
+        servers = newServers();
         taskChecker = new TaskChecker(this);
         nodes = world.fleet().nodes(name).stream()
                 .map(node -> new SimNode(this, node))
                 .toList();
+    }
+
+    private List<SimServer> newServers() {
+        return List.of(
+                new SimServer(this, 1, new RegionDirectory(name, 1, members)),
+                new SimServer(this, 2, new RegionDirectory(name, 2, members)));
+    }
+
+    /** From now on the servers know an authoritative region. */
+    void replicateFrom(String region) {
+        authoritativeRegion = region;
+        servers.forEach(server -> server.replicateFrom(region));
+    }
+
+    /** New servers take the place of all, with the first {@code entryCount} entries of the log. */
+    void restore(long entryCount) {
+        goDown();
+        servers.forEach(server -> server.follow(term, -1));
+        world.tell(name, "is restored at index " + entryCount + " of " + log.lastIndex());
+        log = log.backup(entryCount);
+        servers = newServers();
+        replicateFrom(authoritativeRegion);
+        comeBack();
     }
 
     /** Elects the first leader, and starts the agents of the nodes. */

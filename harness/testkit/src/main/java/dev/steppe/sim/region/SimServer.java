@@ -78,6 +78,12 @@ final class SimServer {
         public void onDown(Link link) {}
     }
 
+    /** Makes {@code source} authoritative. Like an agent, the server then declares its namespaces. */
+    void replicateFrom(String source) {
+        leader.declareNamespaces();
+        wiring.replicate(source, new Links(), region.world()::uniqueNumber);
+    }
+
     int memberId() {
         return raft.memberId();
     }

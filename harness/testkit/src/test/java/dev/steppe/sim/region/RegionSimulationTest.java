@@ -2,6 +2,7 @@ package dev.steppe.sim.region;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.sim.SeedOutcome;
 import java.util.ArrayList;
@@ -36,6 +37,21 @@ class RegionSimulationTest {
     @Test
     void keepsRulesForSomeSeeds() {
         play(1, 6);
+    }
+
+    /**
+     * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
+     * outages and restores.
+     */
+    @Test
+    @Tag("extended")
+    void replicatesForManySeeds() {
+        for (long seed = 1; seed <= 500; seed++) {
+            assertNull(
+                    RegionSimulation.play(ReplicationRun::new, seed, FAULTS_NS, null)
+                            .failure(),
+                    "seed " + seed);
+        }
     }
 
     @Test

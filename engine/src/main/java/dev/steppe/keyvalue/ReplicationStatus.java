@@ -1,0 +1,107 @@
+package dev.steppe.keyvalue;
+
+import dev.steppe.base.Required;
+import dev.steppe.keyvalue.ReplicationHistory.Version;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.state.StateReads;
+import java.util.Collections;
+import java.util.SortedMap;
+
+/**
+ * How far a region has copied the authoritative region. The leader writes it with every copy.
+ *
+ * @param accepted the newest version of which the region may hold a part
+ * @param offered the newest version that the leader has received; differs from {@code accepted} while diverged
+ * @param error why the leader receives nothing; empty if it does
+ * @param differences why objects differ from those of the authoritative region, by key; the first few
+ */
+public record ReplicationStatus(
+        Phase phase, Version accepted, Version offered, String error, SortedMap<String, String> differences) {
+    /** Of a region without a row. */
+    public static final ReplicationStatus INITIAL =
+            new ReplicationStatus(Phase.FOLLOWING, Version.NONE, Version.NONE, "", Collections.emptySortedMap());
+
+    /** One row, whose key is the empty text. */
+    public static final KeyValueTable<String, ReplicationStatus> TABLE = new KeyValueTable<>(
+            "replication/status",
+            KeyCodec.SINGLE,
+            RowCodec.json(1, ReplicationStatus::fields, ReplicationStatus::of),
+            KeyValueTable.Owner.none());
+
+    /** One row without a value: the region has once copied a whole version. */
+    public static final KeyValueTable<String, Opaque> COMPLETED =
+            new KeyValueTable<>("replication/completed", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
+
+    /** A row without a value for each copy, by {@code KIND/NAME}. An object without one is the region's own. */
+    public static final KeyValueTable<String, Opaque> COPIES =
+            new KeyValueTable<>("replication/copy/", KeyCodec.NAME, RowCodec.BYTES, KeyValueTable.Owner.none());
+
+    /**
+     * The tokens that were revoked here, until the authoritative region has deleted them too. The value is the accessor
+     * of the token that revoked them; empty if an embedder did.
+     */
+    public static final KeyValueTable<String, String> REVOCATIONS = new KeyValueTable<>(
+            "replication/revocation/",
+            KeyCodec.NAME,
+            RowCodec.TEXT,
+            (state, accessorId, row) -> AclTables.TOMBSTONES.stored(state, accessorId) == null);
+
+    /** A version that is part of no history. */
+    private static final Version UNKNOWN = new Version(0, Long.MAX_VALUE);
+
+    /** Whether the region follows the authoritative region. */
+    public enum Phase {
+        FOLLOWING,
+        /** The history of the authoritative region lacks the accepted version. Nothing is copied. */
+        DIVERGED,
+        /** The first copy after a divergence: a missing token may have been lost rather than deleted. */
+        RESUMING
+    }
+
+    /** Takes an ordered copy. */
+    public ReplicationStatus {
+        differences = Required.map("ReplicationStatus.differences", differences);
+    }
+
+    /** The status of a region. With an unreadable row it has diverged, as nothing tells what it has copied. */
+    public static ReplicationStatus in(StateReads state) {
+        try {
+            return TABLE.valueOr(state, "", INITIAL);
+        } catch (UnreadableRow unreadable) {
+            return INITIAL.at(Phase.DIVERGED, UNKNOWN, UNKNOWN);
+        }
+    }
+
+    /** With another phase and other versions. */
+    public ReplicationStatus at(Phase newPhase, Version newAccepted, Version newOffered) {
+        return new ReplicationStatus(newPhase, newAccepted, newOffered, error, differences);
+    }
+
+    /** With another error. */
+    public ReplicationStatus withError(String newError) {
+        return new ReplicationStatus(phase, accepted, offered, newError, differences);
+    }
+
+    /** With other differences. */
+    public ReplicationStatus withDifferences(SortedMap<String, String> newDifferences) {
+        return new ReplicationStatus(phase, accepted, offered, error, newDifferences);
+    }
+
+    private JsonFields fields() {
+        return new JsonFields()
+                .put("Phase", phase.name())
+                .put("Accepted", accepted.fields())
+                .put("Offered", offered.fields())
+                .put("Error", error)
+                .putUnlessEmpty("Differences", differences);
+    }
+
+    private static ReplicationStatus of(JsonFields fields) {
+        return new ReplicationStatus(
+                Phase.valueOf(fields.text("Phase")),
+                Version.of(fields.object("Accepted")),
+                Version.of(fields.object("Offered")),
+                fields.text("Error"),
+                fields.textMap("Differences"));
+    }
+}

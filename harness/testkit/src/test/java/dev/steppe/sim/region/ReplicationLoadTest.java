@@ -1,0 +1,98 @@
+package dev.steppe.sim.region;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.ReplicationStatus;
+import dev.steppe.model.acl.AclRole;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Secrets;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the random runs of replication are too small or too regular for. */
+final class ReplicationLoadTest {
+    private static final int TOKEN_COUNT = 1_500;
+
+    private final RegionWorld world = new ReplicationRun(Course.of(new TreeMap<>()), Rates.NONE, 0, null).world();
+    private final SimRegion source = world.regions().get(0);
+    private final SimRegion follower = world.regions().get(1);
+
+    @BeforeEach
+    void start() {
+        world.observe((region, before, after) -> {});
+        world.regions().forEach(SimRegion::start);
+        world.run(500, () -> false);
+    }
+
+    @Test
+    void copiesManyTokensInSeveralEntriesAndThenRests() {
+        write(
+                source,
+                IntStream.range(0, TOKEN_COUNT)
+                        .mapToObj(ReplicationLoadTest::token)
+                        .toList());
+        world.observe((region, before, after) -> {
+            if (region == follower) {
+                int addedCount = AclTables.TOKENS.keys(after).size()
+                        - AclTables.TOKENS.keys(before).size();
+                assertTrue(addedCount <= 256, addedCount + " tokens in one entry");
+            }
+        });
+        federate();
+        assertEquals(TOKEN_COUNT, AclTables.TOKENS.keys(follower.view()).size());
+
+        long keyValuesIndex = follower.view().keyValuesIndex();
+        source.loseLeader();
+        follower.loseLeader();
+        world.run(20_000, () -> false);
+        assertEquals(keyValuesIndex, follower.view().keyValuesIndex());
+    }
+
+    @Test
+    void copiesTheRestOfABatchOfWhichApplyRefusesOneObject() {
+        write(follower, List.of(role("own", "admins")));
+        write(source, List.of(role("clashing", "admins"), role("other", "readers"), token(0)));
+        federate();
+        assertEquals(List.of("other", "own"), AclTables.ROLES.keys(follower.view()));
+        assertEquals(1, AclTables.TOKENS.keys(follower.view()).size());
+        assertEquals(
+                "{role/clashing=role with name admins already exists}",
+                ReplicationStatus.in(follower.view()).differences().toString());
+
+        write(follower, List.of(AclTables.ROLES.delete("own", Command.ANY_INDEX)));
+        assertTrue(world.run(
+                20_000,
+                () -> ReplicationStatus.in(follower.view()).differences().isEmpty()));
+        assertEquals(List.of("clashing", "other"), AclTables.ROLES.keys(follower.view()));
+    }
+
+    private void federate() {
+        source.replicateFrom(source.name());
+        follower.replicateFrom(source.name());
+        world.run(5_000, () -> false);
+    }
+
+    private void write(SimRegion region, List<Write> writes) {
+        region.request(new GatewayMessage.Propose(1, new Command.WriteKeyValues(writes)), false, response -> {});
+        world.run(100, () -> false);
+    }
+
+    private static Write role(String id, String name) {
+        return AclTables.ROLES.put(id, new AclRole(id, name, "", List.of("any")), 0);
+    }
+
+    private static Write token(int number) {
+        String accessorId = new UUID(0, number).toString();
+        AclToken.Spec spec = AclToken.Spec.client("", "any").global();
+        return AclTables.TOKENS.put(accessorId, new AclToken(accessorId, Secrets.hash(accessorId), spec, 0, 0), 0);
+    }
+}
