@@ -75,6 +75,7 @@ public record AgentConfig(
      * @param isNonVoting whether it is the proxy of a site, which joins by itself and never votes
      * @param plannerCount planners that run in parallel while this server leads
      * @param watcher the plugin that rolls jobs out over regions
+     * @param authoritativeRegion whose ACLs, namespaces, quotas and node pools all regions copy; empty if none
      */
     public record Server(
             int id,
@@ -86,6 +87,7 @@ public record AgentConfig(
             boolean isNonVoting,
             int plannerCount,
             WatcherConfig watcher,
+            String authoritativeRegion,
             @Nullable ReservationConfig reservation) {
         /** Takes ordered copies. */
         public Server {

@@ -336,6 +336,10 @@ public final class AgentConfigReader {
         int plannerCount = plannerCount(section, isNonVoting);
         WatcherConfig watcher =
                 new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
+        String authoritativeRegion = section.text("authoritative_region", "");
+        if (!authoritativeRegion.isEmpty() && !PeerIdentity.isRegionName(authoritativeRegion)) {
+            section.problem("authoritative_region", "must have 1 to 64 small letters, digits and -");
+        }
         ReservationConfig reservation = ReservationSection.read(section.section("reservation"));
         if (!isEnabled) {
             return null;
@@ -370,6 +374,7 @@ public final class AgentConfigReader {
                 isNonVoting,
                 plannerCount,
                 watcher,
+                authoritativeRegion,
                 reservation);
     }
 

@@ -44,7 +44,7 @@ final class NomadSettings {
                     "server", "default_scheduler_config", "set it with steppe operator scheduler set-config instead"),
             new Ignored(
                     "server",
-                    "authoritative_region data_dir enabled_schedulers enable_event_broker event_buffer_size"
+                    "data_dir enabled_schedulers enable_event_broker event_buffer_size"
                             + " node_gc_threshold job_gc_interval job_gc_threshold eval_gc_threshold"
                             + " batch_eval_gc_threshold deployment_gc_threshold csi_volume_claim_gc_interval"
                             + " csi_volume_claim_gc_threshold csi_plugin_gc_threshold acl_token_gc_threshold"
