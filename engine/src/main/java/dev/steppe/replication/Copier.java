@@ -215,7 +215,8 @@ final class Copier {
         }
         if (isCopy && value.isEmpty()) {
             writes.add(ReplicationStatus.COPIES.delete(key.text(), Command.ANY_INDEX));
-        } else if (!isCopy && !value.isEmpty()) {
+        } else if (!value.isEmpty() && !(isCopy && present.equals(value))) {
+            // Also for a copy that is marked already: a change of a pool may have no other row.
             writes.add(ReplicationStatus.COPIES.put(key.text(), Opaque.NONE, Command.ANY_INDEX));
         }
         return writes.isEmpty() ? agrees(key) : writes;

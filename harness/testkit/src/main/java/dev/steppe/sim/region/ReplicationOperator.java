@@ -91,8 +91,8 @@ final class ReplicationOperator {
             case NONE -> {}
             case PUT_POLICY, CHANGE_COPY -> write(region, policy(name));
             case DELETE_POLICY -> write(region, AclTables.POLICIES.delete(name, ANY));
-            case PUT_ROLE -> write(region, AclTables.ROLES.put(name, role(name), ANY));
-            case DELETE_ROLE -> write(region, AclTables.ROLES.delete(name, ANY));
+            case PUT_ROLE -> write(region, AclTables.ROLES.put(roleId(name), role(name), ANY));
+            case DELETE_ROLE -> write(region, AclTables.ROLES.delete(roleId(name), ANY));
             case CREATE_TOKEN -> write(region, newToken(true));
             case CREATE_TOKENS -> write(region, newToken(true), newToken(true), newToken(false));
             case DELETE_TOKEN, REVOKE -> deleteToken(region, ADMIN);
@@ -158,8 +158,12 @@ final class ReplicationOperator {
         return AclTables.POLICIES.put(name, new AclPolicy(name, next(), "", List.of()), ANY);
     }
 
-    private AclRole role(String id) {
-        return new AclRole(id, id, next(), List.of("name-0"));
+    private static String roleId(String name) {
+        return new UUID(4, name.hashCode()).toString();
+    }
+
+    private AclRole role(String name) {
+        return new AclRole(roleId(name), name, next(), List.of("name-0"));
     }
 
     private Write namespace(String name) {

@@ -21,6 +21,9 @@ import org.junit.jupiter.api.Test;
 /** What the random runs of replication are too small or too regular for. */
 final class ReplicationLoadTest {
     private static final int TOKEN_COUNT = 1_500;
+    private static final String CLASHING = new UUID(1, 0).toString();
+    private static final String OTHER = new UUID(1, 1).toString();
+    private static final String OWN = new UUID(1, 2).toString();
 
     private final RegionWorld world = new ReplicationRun(Course.of(new TreeMap<>()), Rates.NONE, 0, null).world();
     private final SimRegion source = world.regions().get(0);
@@ -59,20 +62,20 @@ final class ReplicationLoadTest {
 
     @Test
     void copiesTheRestOfABatchOfWhichApplyRefusesOneObject() {
-        write(follower, List.of(role("own", "admins")));
-        write(source, List.of(role("clashing", "admins"), role("other", "readers"), token(0)));
+        write(follower, List.of(role(OWN, "admins")));
+        write(source, List.of(role(CLASHING, "admins"), role(OTHER, "readers"), token(0)));
         federate();
-        assertEquals(List.of("other", "own"), AclTables.ROLES.keys(follower.view()));
+        assertEquals(List.of(OTHER, OWN), AclTables.ROLES.keys(follower.view()));
         assertEquals(1, AclTables.TOKENS.keys(follower.view()).size());
         assertEquals(
-                "{role/clashing=role with name admins already exists}",
+                "{role/" + CLASHING + "=role with name admins already exists}",
                 ReplicationStatus.in(follower.view()).differences().toString());
 
-        write(follower, List.of(AclTables.ROLES.delete("own", Command.ANY_INDEX)));
+        write(follower, List.of(AclTables.ROLES.delete(OWN, Command.ANY_INDEX)));
         assertTrue(world.run(
                 20_000,
                 () -> ReplicationStatus.in(follower.view()).differences().isEmpty()));
-        assertEquals(List.of("clashing", "other"), AclTables.ROLES.keys(follower.view()));
+        assertEquals(List.of(CLASHING, OTHER), AclTables.ROLES.keys(follower.view()));
     }
 
     private void federate() {
