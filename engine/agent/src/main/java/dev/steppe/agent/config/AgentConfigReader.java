@@ -336,10 +336,7 @@ public final class AgentConfigReader {
         int plannerCount = plannerCount(section, isNonVoting);
         WatcherConfig watcher =
                 new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
-        String authoritativeRegion = section.text("authoritative_region", "");
-        if (!authoritativeRegion.isEmpty() && !PeerIdentity.isRegionName(authoritativeRegion)) {
-            section.problem("authoritative_region", "must have 1 to 64 small letters, digits and -");
-        }
+        String authoritativeRegion = authoritativeRegion(section);
         ReservationConfig reservation = ReservationSection.read(section.section("reservation"));
         if (!isEnabled) {
             return null;
@@ -386,6 +383,14 @@ public final class AgentConfigReader {
             section.warn("num_schedulers", "is ignored: a non-voting server plans nothing");
         }
         return 0;
+    }
+
+    private static String authoritativeRegion(ConfigSection section) {
+        String region = section.text("authoritative_region", "");
+        if (!region.isEmpty() && !PeerIdentity.isRegionName(region)) {
+            section.problem("authoritative_region", "must have 1 to 64 small letters, digits and -");
+        }
+        return region;
     }
 
     private static void checkExpected(ConfigSection section, int expected, int memberCount, boolean hasMembers) {

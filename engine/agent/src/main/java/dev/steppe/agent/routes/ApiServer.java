@@ -328,10 +328,7 @@ public final class ApiServer implements AutoCloseable {
                     passed.options(),
                     tokens.caller(route, target, request, exchange));
             if (!isLookedUp && TokenCheck.mayArrive(target, call.caller())) {
-                replicationWaits
-                        .until(() -> call.rightsIn(target).status() != Rights.Status.UNKNOWN)
-                        .thenRun(() -> compute(
-                                executorFor(request), List.of(exchange), () -> handle(own, request, exchange, true)));
+                handleAfter(arrivalOfToken(call), own, request, exchange);
                 return;
             }
             certificateCheck.require(request, call.rights());
@@ -346,6 +343,10 @@ public final class ApiServer implements AutoCloseable {
         } catch (RuntimeException | StackOverflowError fault) {
             exchange.respond(Responses.refusal(fault));
         }
+    }
+
+    private CompletionStage<Void> arrivalOfToken(Call call) {
+        return replicationWaits.until(() -> call.rightsIn(call.region()).status() != Rights.Status.UNKNOWN);
     }
 
     private void handleAfter(CompletionStage<Void> lookUp, Region own, Request request, Exchange exchange) {
