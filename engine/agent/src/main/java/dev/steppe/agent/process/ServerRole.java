@@ -112,8 +112,8 @@ final class ServerRole implements AutoCloseable {
         return new ServerConfig(
                 raft,
                 directory.path(),
-                new ServerConfig.Lanes(
-                        FEDERATION_ID, own.listening().requests().toString(), lanes, false, own.authoritativeRegion()),
+                new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes, false)
+                        .withAuthoritativeRegion(own.authoritativeRegion()),
                 ServerDefaults.work(own.plannerCount()).with(own.reservation()),
                 own.watcher().settings(),
                 own.watcher().name(),
