@@ -16,15 +16,19 @@ import java.util.List;
 public final class RightsTransfer {
     private RightsTransfer() {}
 
-    /** The rows from which the rights follow; the sources of policies are left out. */
-    public static TokenRights respond(ReadRights request, StateView view) {
+    /**
+     * The rows from which the rights follow; the sources of policies are left out.
+     *
+     * @param areAclsAwaited whether the region has yet to copy the authoritative region, and counts as having ACLs
+     */
+    public static TokenRights respond(ReadRights request, StateView view, boolean areAclsAwaited) {
         Rights rights = request.secretHash().isEmpty()
                 ? AclTables.anonymousRights(view)
                 : AclTables.rightsOfHash(view, request.secretHash());
         AclToken token = rights.token();
         return new TokenRights(
                 request.requestId(),
-                AclTables.marker(view) != null,
+                areAclsAwaited || AclTables.marker(view) != null,
                 token == null ? Opaque.NONE : AclTables.TOKENS.values().encode(token),
                 AclTables.existing(AclTables.POLICIES, view, rights.policies()).stream()
                         .map(policy -> AclTables.POLICIES

@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
+import dev.steppe.access.RightsTransfer;
 import dev.steppe.base.Entropy;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage;
@@ -255,6 +256,9 @@ public final class LeaderAgent implements WakeableAgent {
             nodeWatches.add(watch, onResponse, seen, raft.logTimeMs());
         } else if (request.message() instanceof GatewayMessage.WatchVariables watch) {
             variables.watches().add(watch, onResponse, seen, raft.logTimeMs());
+        } else if (request.message() instanceof GatewayMessage.ReadRights read) {
+            StateView view = published.get();
+            onResponse.accept(RightsTransfer.respond(read, view, replication.isAwaitedIn(view)));
         } else if (request.message() instanceof GatewayMessage.ReadVariables read) {
             variables.handle(read, request, published.get());
         } else if (!(request.message() instanceof GatewayMessage.OfServer message)) {

@@ -59,6 +59,11 @@ final class ReplicationTasks {
         leaderId = newLeaderId;
     }
 
+    /** See {@link Authority#isAwaitedIn}. */
+    boolean isAwaitedIn(StateView view) {
+        return wiring != null && wiring.authority().isAwaitedIn(view);
+    }
+
     /** Why the request must go to the authoritative region; null if it need not. */
     @Nullable
     Refusal check(GatewayMessage.Ask request, StateView view) {

@@ -2,7 +2,6 @@ package dev.steppe.leader;
 
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
-import dev.steppe.access.RightsTransfer;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.CommandRules;
@@ -102,8 +101,6 @@ final class RequestHandler {
             onResponse.accept(EphemeralDisks.predecessors(read, view));
         } else if (message instanceof GatewayMessage.ReadDisks read) {
             onResponse.accept(EphemeralDisks.disks(read, view, tasks.forcedCollectionIndex()));
-        } else if (message instanceof GatewayMessage.ReadRights read) {
-            onResponse.accept(RightsTransfer.respond(read, view));
         } else if (message instanceof GatewayMessage.FindApiAddresses find) {
             List<String> addresses = Tables.SERVER_ADDRESSES.keys(view).stream()
                     .map(memberId -> Tables.SERVER_ADDRESSES.valueOr(view, memberId, ""))
