@@ -2,6 +2,7 @@ package dev.steppe.sim.region;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.Namespaces;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.Namespace;
@@ -111,8 +112,7 @@ final class ReplicationOperator {
                 write(region, Namespace.TABLE.delete(name, ANY), Quota.ASSIGNMENTS.delete(name, ANY));
             case PUT_POOL -> propose(region, new Command.PutNodePool(new NodePool(name, next(), null, null)));
             case DELETE_POOL -> propose(region, new Command.DropNodePool(name));
-            case USE_NAMESPACE ->
-                write(region, Tables.VARIABLES.put(new NamespacedName(name, "v"), Opaque.of("1"), ANY));
+            case USE_NAMESPACE -> useNamespace(region, name);
             case RESUME -> resume(region);
         }
     }
@@ -121,6 +121,13 @@ final class ReplicationOperator {
     void settle(SimRegion region) {
         resume(region);
         Tables.VARIABLES.keys(region.view()).forEach(key -> write(region, Tables.VARIABLES.delete(key, ANY)));
+    }
+
+    /** An earlier use would give the region a namespace of its own. */
+    private static void useNamespace(SimRegion region, String name) {
+        if (Namespaces.areDeclared(region.view())) {
+            write(region, Tables.VARIABLES.put(new NamespacedName(name, "v"), Opaque.of("1"), ANY));
+        }
     }
 
     private void resume(SimRegion region) {
