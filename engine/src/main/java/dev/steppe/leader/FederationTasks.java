@@ -130,6 +130,11 @@ public final class FederationTasks {
         watcher = newWatcher;
     }
 
+    /** See {@link FederationState#use}. Call before the first duty cycle. */
+    public void use(FederationState.Acls acls) {
+        state.use(acls);
+    }
+
     void lead(long newTerm, StateView view) {
         term = newTerm;
         followRegions();

@@ -23,9 +23,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a region with ACLs allows another region ({@code engine/docs/operate/access.md#jobs-of-several-regions}): what a
- * global token may do by this region's own tables, and what a rollout needs that was staged here. A denial is a reason;
- * empty means allowed.
+ * What a region with ACLs allows another region ({@code engine/docs/jobs/rollouts.md#tokens}): what a global token may
+ * do by this region's own tables, and what a rollout needs that was staged here. A denial is a reason; empty means
+ * allowed.
  *
  * @param from the requesting region
  * @param tokenHash that of the request

@@ -6,6 +6,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.leader.AgentWiring;
+import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.GuardedWatch;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.model.config.ReservationConfig;
@@ -16,6 +17,7 @@ import dev.steppe.raft.node.NodeWorld;
 import dev.steppe.raft.node.RaftNode;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.rank.Scorer;
+import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionDirectory;
 import dev.steppe.region.spi.RolloutWatcherProvider;
 import dev.steppe.runtime.CallbackFault;
@@ -141,7 +143,7 @@ final class ServerWiring {
                         ticketBase,
                         world.entropy().get()));
         LeaderAgent leader = wired.leader();
-        connectToWorld(leader);
+        connectToWorld(leader, wired.federation());
         ExternalLinks forward = forward(raft, leader);
         wired.connect(forward);
         if (forward != null) {
@@ -222,7 +224,7 @@ final class ServerWiring {
         return new RegionDirectory(config.region(), config.raft().memberId(), servers);
     }
 
-    private void connectToWorld(LeaderAgent leader) {
+    private void connectToWorld(LeaderAgent leader, FederationTasks federation) {
         leader.connect(world.variables());
         ReservationConfig reservation = config.work().reservation();
         if (reservation != null) {
@@ -230,6 +232,10 @@ final class ServerWiring {
         }
         if (world.declaresNamespaces()) {
             leader.declareNamespaces();
+        }
+        if (world.acls() != ServerWorld.AclEnforcement.AS_REGION) {
+            boolean areEnforced = world.acls() == ServerWorld.AclEnforcement.ALWAYS;
+            federation.use(new FederationState.Acls(view -> areEnforced, world.wallClock()::time));
         }
         leader.beginEpochs(world.wallClock(), world.entropy().get());
     }

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param variables reads variables for the tasks of clients
  * @param declaresNamespaces whether this server makes its region refuse jobs in namespaces that nobody created; the
  *     region then does so for good
+ * @param acls when the requests of other regions need tokens
  */
 @Api
 public record ServerWorld(
@@ -44,7 +45,41 @@ public record ServerWorld(
         ViewListener views,
         ServerWatch watch,
         VariableReader variables,
-        boolean declaresNamespaces) {
+        boolean declaresNamespaces,
+        AclEnforcement acls) {
+    /** When a server checks the tokens in the requests of other regions. */
+    public enum AclEnforcement {
+        /** Once its region has ACLs. */
+        AS_REGION,
+        /** Also before that, when no token is valid. */
+        ALWAYS,
+        /** ACLs are turned off. */
+        NEVER
+    }
+
+    /** For a server that enforces ACLs once its region has any. */
+    public ServerWorld(
+            NanoClock clock,
+            EpochClock wallClock,
+            Supplier<Entropy> entropy,
+            HaltSwitch haltSwitch,
+            @Nullable Network network,
+            ViewListener views,
+            ServerWatch watch,
+            VariableReader variables,
+            boolean declaresNamespaces) {
+        this(
+                clock,
+                wallClock,
+                entropy,
+                haltSwitch,
+                network,
+                views,
+                watch,
+                variables,
+                declaresNamespaces,
+                AclEnforcement.AS_REGION);
+    }
 
     /** For a region that accepts jobs in every namespace. */
     public ServerWorld(
@@ -198,47 +233,62 @@ public record ServerWorld(
     public ServerWorld seeded(long seed) {
         SeededEntropy root = new SeededEntropy(seed);
         return new ServerWorld(
-                clock, wallClock, root::split, haltSwitch, network, views, watch, variables, declaresNamespaces);
+                clock, wallClock, root::split, haltSwitch, network, views, watch, variables, declaresNamespaces, acls);
     }
 
     /** A copy with a network and a listener for views. */
     public ServerWorld with(Network newNetwork, ViewListener newViews) {
         return new ServerWorld(
-                clock, wallClock, entropy, haltSwitch, newNetwork, newViews, watch, variables, declaresNamespaces);
+                clock,
+                wallClock,
+                entropy,
+                haltSwitch,
+                newNetwork,
+                newViews,
+                watch,
+                variables,
+                declaresNamespaces,
+                acls);
     }
 
     /** A copy with another listener for views. */
     public ServerWorld withViews(ViewListener newViews) {
         return new ServerWorld(
-                clock, wallClock, entropy, haltSwitch, network, newViews, watch, variables, declaresNamespaces);
+                clock, wallClock, entropy, haltSwitch, network, newViews, watch, variables, declaresNamespaces, acls);
     }
 
     /** A copy with another halt switch. */
     public ServerWorld with(HaltSwitch newSwitch) {
         return new ServerWorld(
-                clock, wallClock, entropy, newSwitch, network, views, watch, variables, declaresNamespaces);
+                clock, wallClock, entropy, newSwitch, network, views, watch, variables, declaresNamespaces, acls);
     }
 
     /** A copy with another wall clock. */
     public ServerWorld with(EpochClock newWallClock) {
         return new ServerWorld(
-                clock, newWallClock, entropy, haltSwitch, network, views, watch, variables, declaresNamespaces);
+                clock, newWallClock, entropy, haltSwitch, network, views, watch, variables, declaresNamespaces, acls);
     }
 
     /** A copy with a listener for the progress of entries and plans. */
     public ServerWorld with(ServerWatch newWatch) {
         return new ServerWorld(
-                clock, wallClock, entropy, haltSwitch, network, views, newWatch, variables, declaresNamespaces);
+                clock, wallClock, entropy, haltSwitch, network, views, newWatch, variables, declaresNamespaces, acls);
     }
 
     /** A copy with a reader of variables. */
     public ServerWorld with(VariableReader newVariables) {
         return new ServerWorld(
-                clock, wallClock, entropy, haltSwitch, network, views, watch, newVariables, declaresNamespaces);
+                clock, wallClock, entropy, haltSwitch, network, views, watch, newVariables, declaresNamespaces, acls);
+    }
+
+    /** A copy with another enforcement of ACLs. */
+    public ServerWorld with(AclEnforcement newAcls) {
+        return new ServerWorld(
+                clock, wallClock, entropy, haltSwitch, network, views, watch, variables, declaresNamespaces, newAcls);
     }
 
     /** A copy that {@link #declaresNamespaces}. */
     public ServerWorld withDeclaredNamespaces() {
-        return new ServerWorld(clock, wallClock, entropy, haltSwitch, network, views, watch, variables, true);
+        return new ServerWorld(clock, wallClock, entropy, haltSwitch, network, views, watch, variables, true, acls);
     }
 }

@@ -91,12 +91,12 @@ final class FederatedJobTest {
 
             AgentProcess second = start(agents, "west", "strategy_on_stall = \"hold\"");
             ApiClient west = LocalAgents.ready(second);
-            done(west, "PUT", "/v1/acl/bootstrap", bootstrap);
             String ofEast = token(east, true);
             Eventually.equal(
                     "403 Permission denied in region west: the token was deleted or has not been replicated yet",
                     () -> outcome(send(east, ofEast, "PUT", "/v1/jobs", JOB)));
 
+            done(west, "PUT", "/v1/acl/bootstrap", bootstrap);
             done(east, "PUT", "/v1/jobs", JOB);
             JsonNode strategy = done(west, "GET", "/v1/job/shop", "").at("/Multiregion/Strategy");
             assertEquals("fail", strategy.path("OnStall").asText());

@@ -49,8 +49,13 @@ public final class AgentProcess implements AutoCloseable {
         AgentDirectory.prepare(started.directory(), started.directory().resolve("server"));
         audit = started.audit() == null ? null : AuditLog.open(started.audit(), world.wallClock()::time);
         TlsCredentials shared = credentials(started.tls(), world);
+        ServerWorld.AclEnforcement acls = switch (started.acl().mode()) {
+            case ON -> ServerWorld.AclEnforcement.ALWAYS;
+            case OFF -> ServerWorld.AclEnforcement.NEVER;
+            case AS_REGION -> ServerWorld.AclEnforcement.AS_REGION;
+        };
         ServerRole ownServer =
-                started.server() == null ? null : ServerRole.open(started, started.server(), shared, world);
+                started.server() == null ? null : ServerRole.open(started, started.server(), shared, world.with(acls));
         server = ownServer;
         AgentConfig.Client clientConfig = started.client();
         ClientRole ownClient = null;

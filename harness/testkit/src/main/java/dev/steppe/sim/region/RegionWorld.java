@@ -135,6 +135,11 @@ final class RegionWorld {
         return ++uniqueCount;
     }
 
+    /** How many messages have been put on their way between regions. */
+    long sentCount() {
+        return sentCount;
+    }
+
     long nowNs() {
         return nowNs;
     }
@@ -258,10 +263,11 @@ final class RegionWorld {
     }
 
     private long jitterMs() {
+        sentCount++;
         if (setting.jitterSeed() == 0) {
             return 0;
         }
-        long mixed = (++sentCount * 1_000_003 + setting.jitterSeed()) * 0x9E3779B97F4A7C15L;
+        long mixed = (sentCount * 1_000_003 + setting.jitterSeed()) * 0x9E3779B97F4A7C15L;
         return Long.remainderUnsigned(mixed ^ (mixed >>> 32), JITTER_MS);
     }
 
