@@ -13,6 +13,7 @@ import dev.steppe.keyvalue.StopIntent;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRule;
 import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.job.OnFailure;
@@ -126,6 +127,31 @@ final class RolloutAccessTest {
     void deniesATokenThatHasExpired() {
         putToken(GUARDED, GLOBAL, world.nowMs());
         assertDenied("b", "the token has expired", submit("a", "v0", TWO));
+    }
+
+    @Test
+    void theRightToRevertStagesOnlyAVersionThatTheRegionKeeps() {
+        putToken(GUARDED, GLOBAL, 0);
+        awaitSuccess(started(submit("a", "v0", TWO)), TWO);
+        awaitSuccess(started(submit("a", "v1", TWO)), TWO);
+        AclPolicy policy = AclPolicy.of("jobs", AclRule.of(Scope.NAMESPACE, "default", "read", Capability.REVERT_JOB));
+        write("b", AclTables.POLICIES.put("jobs", policy, Command.ANY_INDEX));
+        assertInstanceOf(Effect.Denied.class, responseTo(submit("a", "v2", TWO)));
+        world.settle();
+        awaitSuccess(started(submit("a", "v0", TWO)), TWO);
+    }
+
+    @Test
+    void anOlderBuildIsSentNeitherTokensNorDenials() {
+        RegionMessage.RequestId id = new RegionMessage.RequestId(1, 1);
+        Command stop = new Command.StopJob(WorldJobs.APP);
+        assertEquals(
+                new RegionMessage.ViewRequest(id, WorldJobs.APP, ""),
+                new RegionMessage.ViewRequest(id, WorldJobs.APP, "", HASH).readableAt(1));
+        assertEquals(
+                new RegionMessage.CommandRequest(id, stop),
+                new RegionMessage.CommandRequest(id, stop, HASH).readableAt(1));
+        assertInstanceOf(RegionMessage.CommandResponse.class, new RegionMessage.Denied(id, "no").readableAt(1));
     }
 
     @Test
