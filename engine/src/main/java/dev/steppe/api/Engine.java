@@ -1,5 +1,6 @@
 package dev.steppe.api;
 
+import java.util.Collections;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
 import dev.steppe.model.config.NodePool;
@@ -453,6 +454,24 @@ public interface Engine extends AutoCloseable {
      * Keep an odd number of voters, as an even one survives no more losses than one less.
      */
     default CompletableFuture<EngineAnswer> promoteMember(int memberId) {
+        return notSupported();
+    }
+
+    /** The other regions of the {@link Federation} by name, each with its voters, as this engine knows them. */
+    default SortedMap<String, List<RegionMember>> otherRegions() {
+        return Collections.emptySortedMap();
+    }
+
+    /**
+     * Joins the federation of the region to which {@code server} belongs; either region is admitted again if it had
+     * left. Both need a {@link Federation}. Only the address of the server counts, as its {@link Cluster} lists it.
+     */
+    default CompletableFuture<EngineAnswer> joinRegion(Member server) {
+        return notSupported();
+    }
+
+    /** Removes another region from the whole federation, until {@link #joinRegion} admits it again. */
+    default CompletableFuture<EngineAnswer> removeRegion(String name) {
         return notSupported();
     }
 

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param callbacks completes the futures of the engine and calls {@code onFault}; null = a thread of the engine. A task
  *     that it rejects runs on that thread all the same
  * @param watcher which plugin rolls jobs out over regions
+ * @param federation the other regions; null = this region is isolated, and no other can join it
  */
 public record EngineConfig(
         Path directory,
@@ -44,8 +45,12 @@ public record EngineConfig(
         Consumer<EngineFault> onFault,
         @Nullable Cluster cluster,
         @Nullable Executor callbacks,
-        WatcherConfig watcher) {
-    /** Refuses null, planners out of range, a negative heartbeat, an empty region, and a cluster without threads. */
+        WatcherConfig watcher,
+        @Nullable Federation federation) {
+    /**
+     * Refuses null, planners out of range, a negative heartbeat, an empty region, a cluster without threads, and a
+     * federation without a cluster.
+     */
     public EngineConfig {
         Required.value("directory", directory);
         Required.value("region", region);
@@ -65,6 +70,14 @@ public record EngineConfig(
             throw new IllegalArgumentException(
                     "an engine of a cluster needs threads for its connections: use SHARED or DEDICATED, not INVOKED");
         }
+        if (federation != null && cluster == null) {
+            throw new IllegalArgumentException("a federated engine needs addresses: call withCluster first");
+        }
+    }
+
+    /** Without other regions. */
+    public EngineConfig(Path directory, String region, EngineThreads threads, int planners, long heartbeatMs, Retention retention, HistoryLimits history, Consumer<EngineFault> onFault, @Nullable Cluster cluster, @Nullable Executor callbacks, WatcherConfig watcher) {
+        this(directory, region, threads, planners, heartbeatMs, retention, history, onFault, cluster, callbacks, watcher, null);
     }
 
     /** With the default rollout watcher. */
@@ -141,7 +154,7 @@ public record EngineConfig(
                 onFault,
                 cluster,
                 callbacks,
-                watcher);
+                watcher, federation);
     }
 
     /** A copy with a callback for a fault that ends the engine. */
@@ -157,7 +170,7 @@ public record EngineConfig(
                 newListener,
                 cluster,
                 callbacks,
-                watcher);
+                watcher, federation);
     }
 
     /** A copy with another retention and history. */
@@ -173,7 +186,7 @@ public record EngineConfig(
                 onFault,
                 cluster,
                 callbacks,
-                watcher);
+                watcher, federation);
     }
 
     /**
@@ -192,7 +205,7 @@ public record EngineConfig(
                 onFault,
                 Required.value("cluster", newCluster),
                 callbacks,
-                watcher);
+                watcher, federation);
     }
 
     /**
@@ -211,7 +224,7 @@ public record EngineConfig(
                 onFault,
                 cluster,
                 Required.value("executor", executor),
-                watcher);
+                watcher, federation);
     }
 
     /** A copy with another rollout watcher, such as {@code WatcherConfig.named("freeze")}. */
@@ -227,6 +240,16 @@ public record EngineConfig(
                 onFault,
                 cluster,
                 callbacks,
-                newWatcher);
+                newWatcher, federation);
+    }
+
+    /** A copy for a region with another name. */
+    public EngineConfig withRegion(String newRegion) {
+        return new EngineConfig(directory, newRegion, threads, planners, heartbeatMs, retention, history, onFault, cluster, callbacks, watcher, federation);
+    }
+
+    /** A copy whose region is federated with others; needs a {@link #withCluster cluster}. */
+    public EngineConfig withFederation(Federation newFederation) {
+        return new EngineConfig(directory, region, threads, planners, heartbeatMs, retention, history, onFault, cluster, callbacks, watcher, Required.value("federation", newFederation));
     }
 }

@@ -12,6 +12,7 @@ import dev.steppe.api.Gauge;
 import dev.steppe.api.Launch;
 import dev.steppe.api.PendingStop;
 import dev.steppe.api.Placements;
+import dev.steppe.api.RegionMember;
 import dev.steppe.api.StateChange;
 import dev.steppe.api.Subscription;
 import dev.steppe.base.Required;
@@ -559,10 +560,22 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<List<ClusterMember>> members() {
-        if (!sender.allows(GatewayMessage.DescribeMembers::new)) {
-            return CompletableFuture.failedFuture(new SecurityException(EngineSender.DENIED));
-        }
-        return leader.read(GatewayMessage.DescribeMembers::new, EngineMembers::of);
+        return new EmbeddedMembers(server, sender, leader).members();
+    }
+
+    @Override
+    public SortedMap<String, List<RegionMember>> otherRegions() {
+        return new EmbeddedMembers(server, sender, leader).otherRegions();
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> joinRegion(Member other) {
+        return new EmbeddedMembers(server, sender, leader).joinRegion(Required.value("server", other));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> removeRegion(String name) {
+        return new EmbeddedMembers(server, sender, leader).removeRegion(Required.value("name", name));
     }
 
     @Override

@@ -1,5 +1,8 @@
 package dev.steppe.server;
 
+import dev.steppe.server.ServerConfig.ServerLane;
+import dev.steppe.api.Federation;
+import java.util.ArrayList;
 import dev.steppe.api.Cluster;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineConfig;
@@ -71,7 +74,7 @@ public final class EmbeddedEngineProvider implements EngineProvider {
                         ? raft(config, 1, List.of(new Member(1, "localhost", 0)), false)
                         : raft(config, cluster.memberId(), cluster.members(), cluster.isJoining()),
                 config.directory(),
-                cluster == null ? ServerConfig.Lanes.NONE : lanes(config.region(), cluster),
+                cluster == null ? ServerConfig.Lanes.NONE : lanes(config, cluster),
                 work,
                 config.watcher().settings(),
                 config.watcher().name(),
@@ -97,7 +100,7 @@ public final class EmbeddedEngineProvider implements EngineProvider {
     }
 
     /** Requests arrive on the port after that of the log; the members are found by the same rule. */
-    private static ServerConfig.Lanes lanes(String region, Cluster cluster) {
+    private static ServerConfig.Lanes lanes(EngineConfig config, Cluster cluster) {
         Member self = cluster.members().stream()
                 .filter(member -> member.id() == cluster.memberId())
                 .findFirst()
@@ -105,8 +108,29 @@ public final class EmbeddedEngineProvider implements EngineProvider {
         String address = self.listenAddress().isEmpty() ? self.address() : self.listenAddress();
         int colon = address.lastIndexOf(':');
         int port = Integer.parseInt(address, colon + 1, address.length(), 10) + 1;
-        return new ServerConfig.Lanes(
-                CLUSTER_ID, address.substring(0, colon + 1) + port, List.of(new RegionLane(region, List.of())));
+        Federation federation = config.federation();
+        ServerConfig.Lanes lanes = new ServerConfig.Lanes(CLUSTER_ID, address.substring(0, colon + 1) + port, regions(config));
+        return federation == null
+                ? lanes
+                : lanes.with(new ServerConfig.Discovery(true, List.of())).withAuthoritativeRegion(federation.authoritativeRegion());
+    }
+
+    private static List<RegionLane> regions(EngineConfig config) {
+        List<RegionLane> regions = new ArrayList<>(List.of(new RegionLane(config.region(), List.of())));
+        Federation federation = config.federation();
+        if (federation != null) {
+            federation.regions().forEach((name, members) -> {
+                if (!name.equals(config.region())) {
+                    regions.add(new RegionLane(name, members.stream().map(member -> new ServerLane(member.id(), requestAddress(member))).toList()));
+                }
+            });
+        }
+        return regions;
+    }
+
+    /** Where a member accepts requests and other regions. */
+    static String requestAddress(Member member) {
+        return member.host() + ":" + (member.port() + 1);
     }
 
     /** What is wrong with the cluster; empty if nothing is. */

@@ -46,15 +46,26 @@ final class LeaderClient {
 
     CompletableFuture<EngineAnswer> send(LongFunction<Ask> message) {
         CompletableFuture<EngineAnswer> future = new CompletableFuture<>();
+        server.request(message, completing(future));
+        return future;
+    }
+
+    /** The same for a request that the server has already taken. */
+    CompletableFuture<EngineAnswer> await(CompletableFuture<Answer> response) {
+        CompletableFuture<EngineAnswer> future = new CompletableFuture<>();
+        CompletableFuture<Void> unused = response.thenAccept(completing(future));
+        return future;
+    }
+
+    private Consumer<Answer> completing(CompletableFuture<EngineAnswer> future) {
         long requestId = requests.open(reason -> complete(future, () -> new EngineAnswer.Unknown(reason)));
-        server.request(message, response -> {
+        return response -> {
             requests.close(requestId);
             if (response instanceof GatewayMessage.Accepted accepted && accepted.index() > 0) {
                 hasNewEntry = true;
             }
             complete(future, () -> responseOf(response));
-        });
-        return future;
+        };
     }
 
     /** What {@code result} finds in the response; cancelled with the reason if that is nothing, or the engine ends. */
