@@ -150,8 +150,8 @@ public abstract class CommandGroup implements Runnable {
     /** {@code steppe server} */
     @Command(
             name = "server",
-            description = "Shows servers, and restores a lost region.",
-            subcommands = {ServerMembersCommand.class, ServerRestoreCommand.class})
+            description = "Shows servers, joins regions, and restores a lost region.",
+            subcommands = {ServerMembersCommand.class, ServerJoinCommand.class, ServerForceLeaveCommand.class, ServerRestoreCommand.class})
     public static final class Servers extends CommandGroup {}
 
     /** {@code steppe operator} */

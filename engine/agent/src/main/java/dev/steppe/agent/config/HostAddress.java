@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param host a name or an address; one of IPv6 in brackets
  */
 public record HostAddress(String host, int port) {
+    /** Where a server accepts requests and other regions by default. */
+    public static final int JOIN_PORT = 4648;
+
     static final int PORT_MAX = 65_535;
 
     /** Reads {@code HOST} or {@code HOST:PORT}; null if it is neither. Without a port, IPv6 needs no brackets. */

@@ -1,5 +1,7 @@
 package dev.steppe.agent.process;
 
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableCipher;
@@ -27,7 +29,7 @@ public final class ServerAccess implements RegionAccess {
     private final RegionServer server;
     private final Consumer<Consumer<StateView>> views;
     private final List<? extends NodeClient> clients;
-    private final Places places;
+    private final Supplier<Places> places;
     private final VariableCipher variables;
     private final Authority authority;
 
@@ -45,6 +47,17 @@ public final class ServerAccess implements RegionAccess {
             Consumer<Consumer<StateView>> views,
             List<? extends NodeClient> clients,
             Places places,
+            VariableKeys variableKeys) {
+        this(region, server, views, clients, () -> places, variableKeys);
+    }
+
+    /** The same with places that change. */
+    ServerAccess(
+            String region,
+            RegionServer server,
+            Consumer<Consumer<StateView>> views,
+            List<? extends NodeClient> clients,
+            Supplier<Places> places,
             VariableKeys variableKeys) {
         this.region = region;
         this.server = server;
@@ -72,7 +85,17 @@ public final class ServerAccess implements RegionAccess {
 
     @Override
     public Places places() {
-        return places;
+        return places.get();
+    }
+
+    @Override
+    public CompletionStage<Answer> joinRegion(String address) {
+        return server.joinRegion(address);
+    }
+
+    @Override
+    public CompletionStage<Answer> removeRegion(String name) {
+        return server.removeRegion(name);
     }
 
     @Override

@@ -70,6 +70,7 @@ final class ApiRoutes {
         routes.add(FuzzySearch.route());
         routes.addAll(new ServerRoutes(new HealthRoute(regions, certificates, executor)).routes());
         routes.add(new MonitorRoute(executor).route());
+        routes.addAll(JoinRoutes.routes());
         routes.addAll(OperatorRoutes.routes());
         routes.addAll(new VariableRoutes(wallClock).routes());
         routes.addAll(new ScalingRoutes(wallClock).routes());

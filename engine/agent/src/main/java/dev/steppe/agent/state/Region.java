@@ -216,6 +216,18 @@ public record Region(
         return RefusalResponses.of(refusal, operation, ids(), name());
     }
 
+    /** Ends on a worker, and fails with {@link RequestRefused} unless {@code response} is an acceptance. */
+    public CompletionStage<GatewayMessage.Accepted> accepted(CompletionStage<Answer> response) {
+        return response.thenApplyAsync(
+                result -> {
+                    if (result instanceof GatewayMessage.Refused refused) {
+                        throw refused(refused.refusal(), Operation.OTHER);
+                    }
+                    return accepted(result);
+                },
+                workers);
+    }
+
     private GatewayMessage.Accepted accepted(Answer response) {
         if (response instanceof GatewayMessage.Accepted accepted) {
             return accepted;

@@ -132,6 +132,16 @@ public interface RegionAccess {
         return 0;
     }
 
+    /** Joins the region whose server accepts links at {@code address}. Completes on a thread that must not wait. */
+    default CompletionStage<Answer> joinRegion(String address) {
+        throw new IllegalStateException("only a server joins regions");
+    }
+
+    /** Removes a region from the federation. Completes on a thread that must not wait. */
+    default CompletionStage<Answer> removeRegion(String name) {
+        throw new IllegalStateException("only a server removes regions");
+    }
+
     /** Where agents have this API now; other regions and their servers come and go. */
     default Places places() {
         return Places.NONE;
