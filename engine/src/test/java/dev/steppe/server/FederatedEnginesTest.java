@@ -187,7 +187,7 @@ final class FederatedEnginesTest {
         must(west.addMember(successor));
         awaitAccepted(() -> west.promoteMember(2));
         awaitRegions(east, "{north=[], west=[1, 2]}");
-        must(west.transferLeadership(2));
+        awaitAccepted(() -> west.transferLeadership(2));
         awaitAccepted(() -> next.removeMember(1));
         west.close();
         Eventually.equal(1, () -> east.otherRegions().getOrDefault("west", List.of()).size());
