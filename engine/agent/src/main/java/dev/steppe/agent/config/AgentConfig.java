@@ -70,6 +70,7 @@ public record AgentConfig(
      * @param members the first servers of the region
      * @param listening where this server listens
      * @param others the other regions, by name
+     * @param joinAddresses where servers of regions to join accept requests
      * @param variablesKeyFile the keys of the region's variables; null for the default file in the data directory
      * @param isJoining whether it was added to a region that runs; {@code members} are then those of now, and itself
      * @param isNonVoting whether it is the proxy of a site, which joins by itself and never votes
@@ -82,6 +83,7 @@ public record AgentConfig(
             SortedMap<Integer, HostAddress> members,
             Listening listening,
             SortedMap<String, OtherRegion> others,
+            List<HostAddress> joinAddresses,
             @Nullable Path variablesKeyFile,
             boolean isJoining,
             boolean isNonVoting,
@@ -93,6 +95,7 @@ public record AgentConfig(
         public Server {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
             others = Collections.unmodifiableSortedMap(new TreeMap<>(others));
+            joinAddresses = List.copyOf(joinAddresses);
         }
     }
 

@@ -300,20 +300,32 @@ public final class AgentConfigReader {
         return address == null ? bound("rpc", port) : address;
     }
 
-    /** Nomad's servers find each other. A server that ignored this would start a region of its own. */
-    private static void checkJoining(ConfigSection server, boolean hasMembers, boolean isAlone) {
+    /**
+     * The servers of other regions to join. Nomad's servers also find those of their own region like this, and a server
+     * that expected so would start a region of its own.
+     */
+    private List<HostAddress> joinAddresses(ConfigSection server, boolean knowsOwnRegion) {
+        List<HostAddress> found = new ArrayList<>();
         for (ConfigSection section : List.of(server, server.section("server_join"))) {
             for (String name : List.of("retry_join", "start_join")) {
-                if (section.texts(name).isEmpty()) {
-                    continue;
+                if (!knowsOwnRegion && !section.texts(name).isEmpty()) {
+                    section.problem(
+                            name,
+                            "cannot be honoured: " + NAME_THE_SERVERS
+                                    + ". A region of one server that joins others sets bootstrap_expect = 1");
                 }
-                if (hasMembers || isAlone) {
-                    section.warn(name, "is ignored: servers know each other from server.members and other_region");
-                } else {
-                    section.problem(name, "cannot be honoured: " + NAME_THE_SERVERS);
+                for (String text : section.texts(name)) {
+                    HostAddress address = HostAddress.parse(text, HostAddress.JOIN_PORT);
+                    if (address != null && addresses.isPermitted(address)) {
+                        found.add(address);
+                    } else if (knowsOwnRegion) {
+                        // Not quoted: the query for a cloud may contain its credentials.
+                        section.warn(name, "has an entry that is ignored: write HOST or HOST:PORT, on loopback without tls");
+                    }
                 }
             }
         }
+        return found;
     }
 
     private @Nullable Server server(String region, ConfigSection ports, ConfigSection section) {
@@ -322,7 +334,7 @@ public final class AgentConfigReader {
         SortedMap<Integer, HostAddress> members = members(section);
         boolean hasMembers = !members.isEmpty();
         int expected = section.whole("bootstrap_expect", 0, MEMBER_MAX, 0);
-        checkJoining(section, hasMembers, expected == 1 || !isEnabled);
+        List<HostAddress> joinAddresses = joinAddresses(section, hasMembers || expected == 1 || !isEnabled);
         if (isEnabled && !hasMembers) {
             members.put(id, onlyMember(ports.whole("rpc", 1, PORT_MAX - 1, RPC_PORT)));
         }
@@ -366,6 +378,7 @@ public final class AgentConfigReader {
                 members,
                 listening,
                 others,
+                joinAddresses,
                 keyFile.isEmpty() ? null : Path.of(keyFile),
                 isJoining,
                 isNonVoting,

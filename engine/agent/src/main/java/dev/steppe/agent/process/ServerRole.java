@@ -112,7 +112,7 @@ final class ServerRole implements AutoCloseable {
         return new ServerConfig(
                 raft,
                 directory.path(),
-                new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes, false)
+                new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes, false).with(new ServerConfig.Discovery(true, own.joinAddresses().stream().map(HostAddress::toString).toList()))
                         .withAuthoritativeRegion(own.authoritativeRegion()),
                 ServerDefaults.work(own.plannerCount()).with(own.reservation()),
                 own.watcher().settings(),
@@ -129,21 +129,9 @@ final class ServerRole implements AutoCloseable {
 
     /** How the API reaches the region. */
     ServerAccess access(List<? extends NodeClient> clients) {
-        SortedMap<String, OtherRegion> others = new TreeMap<>();
-        AgentConfig.Server own = config.server();
-        if (own != null) {
-            own.others().forEach((name, region) -> {
-                HostAddress http = region.http();
-                if (http != null) {
-                    SortedMap<Integer, String> servers = new TreeMap<>();
-                    region.members().forEach((id, address) -> servers.put(id, address.toString()));
-                    others.put(name, new OtherRegion(List.of(http.toString()), servers));
-                }
-            });
-        }
-        Places places = new Places(config.advertisedHttp().toString(), others, config.name(), config.datacenter());
+        LivePlaces places = new LivePlaces(config, server);
         return new ServerAccess(
-                config.region(), server, listener -> views = listener, clients, places, keys(config, own));
+                config.region(), server, listener -> views = listener, clients, places, keys(config, config.server()));
     }
 
     /** The only server of a region makes its keys; several need the same ones. */

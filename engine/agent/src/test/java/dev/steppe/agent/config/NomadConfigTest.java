@@ -96,8 +96,20 @@ final class NomadConfigTest {
         String joining = BOTH + "server { server_join { retry_join = [\"127.0.0.2\"] } }\n";
         assertRefused("retry_join cannot be honoured: servers do not discover each other", joining);
         assertRefused("is 3, but servers do not discover each other", BOTH + "server { bootstrap_expect = 3 }");
+    }
+
+    @Test
+    void joinsOtherRegionsOnceItKnowsItsOwn() throws Exception {
+        var result = read(BOTH + """
+                server {
+                  bootstrap_expect = 1
+                  server_join { retry_join = ["127.0.0.2", "127.0.0.3:5648", "provider=aws tag_key=nomad"] }
+                }
+                """);
         assertEquals(
-                1, read(joining + "server { bootstrap_expect = 1 }").warnings().size());
+                "[127.0.0.2:4648, 127.0.0.3:5648]",
+                Objects.requireNonNull(result.config().server()).joinAddresses().toString());
+        assertEquals(1, result.warnings().size());
     }
 
     @Test
