@@ -34,7 +34,6 @@ final class JoinRoutes {
                 Route.write("PUT", "/v1/agent/join", "joins other regions", JoinResult.class, JoinRoutes::join)
                         .with("address")
                         .needs(Capability.AGENT_WRITE),
-                // A member that leaves is never listed as left, so every request prunes.
                 Route.write(
                                 "PUT",
                                 "/v1/agent/force-leave",
@@ -90,6 +89,8 @@ final class JoinRoutes {
         if (node.isEmpty()) {
             throw new RequestRefused(BAD_REQUEST, "missing node to force leave: name a region, or server-ID.REGION");
         }
+        // Only validated: a member that leaves is never listed as left, so every request prunes.
+        boolean unused = call.query().flag("prune");
         Region own = call.region();
         String region = node.substring(node.lastIndexOf('.') + 1);
         if (!region.equals(node)) {
