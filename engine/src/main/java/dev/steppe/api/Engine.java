@@ -1,6 +1,5 @@
 package dev.steppe.api;
 
-import java.util.Collections;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
 import dev.steppe.model.config.NodePool;
@@ -19,6 +18,7 @@ import dev.steppe.model.quota.QuotaStatus;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.Member;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;

@@ -76,8 +76,31 @@ public record EngineConfig(
     }
 
     /** Without other regions. */
-    public EngineConfig(Path directory, String region, EngineThreads threads, int planners, long heartbeatMs, Retention retention, HistoryLimits history, Consumer<EngineFault> onFault, @Nullable Cluster cluster, @Nullable Executor callbacks, WatcherConfig watcher) {
-        this(directory, region, threads, planners, heartbeatMs, retention, history, onFault, cluster, callbacks, watcher, null);
+    public EngineConfig(
+            Path directory,
+            String region,
+            EngineThreads threads,
+            int planners,
+            long heartbeatMs,
+            Retention retention,
+            HistoryLimits history,
+            Consumer<EngineFault> onFault,
+            @Nullable Cluster cluster,
+            @Nullable Executor callbacks,
+            WatcherConfig watcher) {
+        this(
+                directory,
+                region,
+                threads,
+                planners,
+                heartbeatMs,
+                retention,
+                history,
+                onFault,
+                cluster,
+                callbacks,
+                watcher,
+                null);
     }
 
     /** With the default rollout watcher. */
@@ -154,7 +177,8 @@ public record EngineConfig(
                 onFault,
                 cluster,
                 callbacks,
-                watcher, federation);
+                watcher,
+                federation);
     }
 
     /** A copy with a callback for a fault that ends the engine. */
@@ -170,7 +194,8 @@ public record EngineConfig(
                 newListener,
                 cluster,
                 callbacks,
-                watcher, federation);
+                watcher,
+                federation);
     }
 
     /** A copy with another retention and history. */
@@ -186,7 +211,8 @@ public record EngineConfig(
                 onFault,
                 cluster,
                 callbacks,
-                watcher, federation);
+                watcher,
+                federation);
     }
 
     /**
@@ -205,7 +231,8 @@ public record EngineConfig(
                 onFault,
                 Required.value("cluster", newCluster),
                 callbacks,
-                watcher, federation);
+                watcher,
+                federation);
     }
 
     /**
@@ -224,7 +251,8 @@ public record EngineConfig(
                 onFault,
                 cluster,
                 Required.value("executor", executor),
-                watcher, federation);
+                watcher,
+                federation);
     }
 
     /** A copy with another rollout watcher, such as {@code WatcherConfig.named("freeze")}. */
@@ -240,16 +268,41 @@ public record EngineConfig(
                 onFault,
                 cluster,
                 callbacks,
-                newWatcher, federation);
+                newWatcher,
+                federation);
     }
 
     /** A copy for a region with another name. */
     public EngineConfig withRegion(String newRegion) {
-        return new EngineConfig(directory, newRegion, threads, planners, heartbeatMs, retention, history, onFault, cluster, callbacks, watcher, federation);
+        return new EngineConfig(
+                directory,
+                newRegion,
+                threads,
+                planners,
+                heartbeatMs,
+                retention,
+                history,
+                onFault,
+                cluster,
+                callbacks,
+                watcher,
+                federation);
     }
 
     /** A copy whose region is federated with others; needs a {@link #withCluster cluster}. */
     public EngineConfig withFederation(Federation newFederation) {
-        return new EngineConfig(directory, region, threads, planners, heartbeatMs, retention, history, onFault, cluster, callbacks, watcher, Required.value("federation", newFederation));
+        return new EngineConfig(
+                directory,
+                region,
+                threads,
+                planners,
+                heartbeatMs,
+                retention,
+                history,
+                onFault,
+                cluster,
+                callbacks,
+                watcher,
+                Required.value("federation", newFederation));
     }
 }

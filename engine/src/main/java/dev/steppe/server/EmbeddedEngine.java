@@ -580,29 +580,21 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<EngineAnswer> addMember(Member member) {
-        Required.value("member", member);
-        return settings.cluster() == null && sender.rights(server.view()).isManagement()
-                ? refused(RefusalCode.ENGINE_IS_ALONE)
-                : sender.send(requestId -> new GatewayMessage.ChangeMembers(
-                        requestId, MemberChange.ADD, member.id(), member.host(), member.port()));
+        return new EmbeddedMembers(server, sender, leader).add(member, settings.cluster() == null);
     }
 
     @Override
     public CompletableFuture<EngineAnswer> promoteMember(int memberId) {
-        return change(MemberChange.PROMOTE, memberId);
+        return new EmbeddedMembers(server, sender, leader).change(MemberChange.PROMOTE, memberId);
     }
 
     @Override
     public CompletableFuture<EngineAnswer> removeMember(int memberId) {
-        return change(MemberChange.REMOVE, memberId);
+        return new EmbeddedMembers(server, sender, leader).change(MemberChange.REMOVE, memberId);
     }
 
     @Override
     public CompletableFuture<EngineAnswer> transferLeadership(int memberId) {
-        return change(MemberChange.LEAD, memberId);
-    }
-
-    private CompletableFuture<EngineAnswer> change(MemberChange change, int memberId) {
-        return sender.send(requestId -> new GatewayMessage.ChangeMembers(requestId, change, memberId));
+        return new EmbeddedMembers(server, sender, leader).change(MemberChange.LEAD, memberId);
     }
 }

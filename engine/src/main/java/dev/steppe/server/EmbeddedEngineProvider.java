@@ -1,12 +1,10 @@
 package dev.steppe.server;
 
-import dev.steppe.server.ServerConfig.ServerLane;
-import dev.steppe.api.Federation;
-import java.util.ArrayList;
 import dev.steppe.api.Cluster;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineProvider;
+import dev.steppe.api.Federation;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
 import dev.steppe.raft.api.Member;
@@ -15,7 +13,9 @@ import dev.steppe.raft.quorum.Membership;
 import dev.steppe.runtime.IdleChoice;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.ServerConfig.RegionLane;
+import dev.steppe.server.ServerConfig.ServerLane;
 import dev.steppe.transport.tcp.NettyVersion;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -109,10 +109,12 @@ public final class EmbeddedEngineProvider implements EngineProvider {
         int colon = address.lastIndexOf(':');
         int port = Integer.parseInt(address, colon + 1, address.length(), 10) + 1;
         Federation federation = config.federation();
-        ServerConfig.Lanes lanes = new ServerConfig.Lanes(CLUSTER_ID, address.substring(0, colon + 1) + port, regions(config));
+        ServerConfig.Lanes lanes =
+                new ServerConfig.Lanes(CLUSTER_ID, address.substring(0, colon + 1) + port, regions(config));
         return federation == null
                 ? lanes
-                : lanes.with(new ServerConfig.Discovery(true, List.of())).withAuthoritativeRegion(federation.authoritativeRegion());
+                : lanes.with(new ServerConfig.Discovery(true, List.of()))
+                        .withAuthoritativeRegion(federation.authoritativeRegion());
     }
 
     private static List<RegionLane> regions(EngineConfig config) {
@@ -121,7 +123,11 @@ public final class EmbeddedEngineProvider implements EngineProvider {
         if (federation != null) {
             federation.regions().forEach((name, members) -> {
                 if (!name.equals(config.region())) {
-                    regions.add(new RegionLane(name, members.stream().map(member -> new ServerLane(member.id(), requestAddress(member))).toList()));
+                    regions.add(new RegionLane(
+                            name,
+                            members.stream()
+                                    .map(member -> new ServerLane(member.id(), requestAddress(member)))
+                                    .toList()));
                 }
             });
         }

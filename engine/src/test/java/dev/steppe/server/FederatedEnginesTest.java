@@ -121,7 +121,8 @@ final class FederatedEnginesTest {
     }
 
     private static void assertRefused(String part, CompletableFuture<EngineAnswer> response) {
-        String message = assertInstanceOf(EngineAnswer.Refused.class, response.join()).toString();
+        String message =
+                assertInstanceOf(EngineAnswer.Refused.class, response.join()).toString();
         assertTrue(message.contains(part), message);
     }
 
@@ -190,13 +191,15 @@ final class FederatedEnginesTest {
         awaitAccepted(() -> west.transferLeadership(2));
         awaitAccepted(() -> next.removeMember(1));
         west.close();
-        Eventually.equal(1, () -> east.otherRegions().getOrDefault("west", List.of()).size());
+        Eventually.equal(
+                1, () -> east.otherRegions().getOrDefault("west", List.of()).size());
         east.close();
 
         Engine returned = open("north", northServer, Federation.open());
         awaitRegions(returned, "{east=[], west=[2]}");
         awaitAccepted(() -> returned.submit(jobIn("north", "west")));
-        Eventually.holds("west has the job", () -> !next.view().deployments(SHOP).isEmpty());
+        Eventually.holds(
+                "west has the job", () -> !next.view().deployments(SHOP).isEmpty());
     }
 
     @Test
@@ -216,7 +219,8 @@ final class FederatedEnginesTest {
         assertRefused("two clusters are called west", east.joinRegion(secondServer));
         assertRefused("regions need different names", west.joinRegion(secondServer));
         awaitAccepted(() -> east.submit(jobIn("west", "east")));
-        Eventually.holds("west has the job", () -> !west.view().deployments(SHOP).isEmpty());
+        Eventually.holds(
+                "west has the job", () -> !west.view().deployments(SHOP).isEmpty());
         assertTrue(second.view().deployments(SHOP).isEmpty());
         second.close();
 

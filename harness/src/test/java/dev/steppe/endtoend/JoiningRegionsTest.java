@@ -60,17 +60,23 @@ final class JoiningRegionsTest {
     }
 
     private static void awaitMembers(ApiClient api, String... expected) {
-        Eventually.equal(List.of(expected), () -> api.read("/v1/agent/members")
-                .path("Members")
-                .valueStream()
-                .map(row -> row.path("Name").asText() + " " + row.path("Status").asText())
-                .toList());
+        Eventually.equal(
+                List.of(expected),
+                () -> api.read("/v1/agent/members")
+                        .path("Members")
+                        .valueStream()
+                        .map(row -> row.path("Name").asText() + " "
+                                + row.path("Status").asText())
+                        .toList());
     }
 
     private static void awaitRegions(ApiClient api, String... expected) {
         Eventually.equal(
                 List.of(expected),
-                () -> api.read("/v1/regions").valueStream().map(JsonNode::asText).toList());
+                () -> api.read("/v1/regions")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .toList());
     }
 
     private JsonNode join(ApiClient api, int agent, int offset) throws IOException, InterruptedException {
@@ -80,7 +86,8 @@ final class JoiningRegionsTest {
     /** A federation is a loose join: each region keeps its own Raft group, and any region reaches all the others. */
     @Test
     void regionsJoinFollowEachOthersServersAndLeave() throws Exception {
-        String retryJoin = "server_join { retry_join = [\"%s\", \"%s\"] }".formatted(address(NORTH, 1), address(WEST, 1));
+        String retryJoin =
+                "server_join { retry_join = [\"%s\", \"%s\"] }".formatted(address(NORTH, 1), address(WEST, 1));
         AgentProcess northAgent = start(NORTH, "north", alone(NORTH) + retryJoin);
         ApiClient east = LocalAgents.ready(start(EAST, "east", alone(EAST)));
         AgentProcess westAgent = start(WEST, "west", alone(WEST));
@@ -96,13 +103,18 @@ final class JoiningRegionsTest {
         Eventually.equal(
                 "[\"" + address(NORTH, 0) + "\"]",
                 () -> east.read("/v1/status/peers?region=north").toString());
-        assertEquals("[\"" + address(EAST, 0) + "\"]", east.read("/v1/status/peers").toString());
+        assertEquals(
+                "[\"" + address(EAST, 0) + "\"]", east.read("/v1/status/peers").toString());
 
         String both = "id = 2\njoins = true\nmembers = { \"1\" = \"%s\", \"2\" = \"%s\" }";
         start(NEW_WEST, "west", both.formatted(address(WEST, 0), address(NEW_WEST, 0)));
-        Eventually.equal(200, () -> west.send("PUT", "/v1/operator/raft/peer?member=2&address=" + address(NEW_WEST, 0), "")
-                .status());
-        assertEquals(400, west.send("PUT", "/v1/agent/force-leave?node=server-1.west", "").status());
+        Eventually.equal(
+                200,
+                () -> west.send("PUT", "/v1/operator/raft/peer?member=2&address=" + address(NEW_WEST, 0), "")
+                        .status());
+        assertEquals(
+                400,
+                west.send("PUT", "/v1/agent/force-leave?node=server-1.west", "").status());
         Eventually.value(
                 () -> west.send("DELETE", "/v1/operator/raft/peer?address=" + address(WEST, 0), ""),
                 reply -> reply.status() == 200);
@@ -112,14 +124,18 @@ final class JoiningRegionsTest {
                 address(NEW_WEST, 0),
                 () -> east.read("/v1/status/leader?region=west").asText());
 
-        assertEquals(404, east.send("PUT", "/v1/agent/force-leave?node=server-7.north", "").status());
+        assertEquals(
+                404,
+                east.send("PUT", "/v1/agent/force-leave?node=server-7.north", "")
+                        .status());
         east.done("PUT", "/v1/agent/force-leave?node=server-1.north", "");
         awaitRegions(east, "east", "west");
         awaitRegions(new ApiClient("http://" + address(NEW_WEST, 2)), "east", "west");
         awaitRegions(LocalAgents.ready(northAgent), "north");
 
         assertEquals(1, join(east, NORTH, 1).path("num_joined").asInt());
-        awaitMembers(LocalAgents.ready(northAgent), "server-1.east alive", "server-1.north alive", "server-2.west alive");
+        awaitMembers(
+                LocalAgents.ready(northAgent), "server-1.east alive", "server-1.north alive", "server-2.west alive");
         assertEquals(List.of(), agents.halts());
     }
 }

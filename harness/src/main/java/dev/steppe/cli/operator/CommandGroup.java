@@ -151,7 +151,12 @@ public abstract class CommandGroup implements Runnable {
     @Command(
             name = "server",
             description = "Shows servers, joins regions, and restores a lost region.",
-            subcommands = {ServerMembersCommand.class, ServerJoinCommand.class, ServerForceLeaveCommand.class, ServerRestoreCommand.class})
+            subcommands = {
+                ServerMembersCommand.class,
+                ServerJoinCommand.class,
+                ServerForceLeaveCommand.class,
+                ServerRestoreCommand.class
+            })
     public static final class Servers extends CommandGroup {}
 
     /** {@code steppe operator} */

@@ -320,7 +320,8 @@ public final class AgentConfigReader {
                         found.add(address);
                     } else if (knowsOwnRegion) {
                         // Not quoted: the query for a cloud may contain its credentials.
-                        section.warn(name, "has an entry that is ignored: write HOST or HOST:PORT, on loopback without tls");
+                        section.warn(
+                                name, "has an entry that is ignored: write HOST or HOST:PORT, on loopback without tls");
                     }
                 }
             }

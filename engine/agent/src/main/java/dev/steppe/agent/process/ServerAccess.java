@@ -1,7 +1,5 @@
 package dev.steppe.agent.process;
 
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableCipher;
@@ -19,8 +17,10 @@ import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A region of which one server runs in this process. Any thread. */

@@ -4,8 +4,6 @@ import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.HostAddress;
 import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.state.NodeClient;
-import dev.steppe.agent.state.RegionAccess.OtherRegion;
-import dev.steppe.agent.state.RegionAccess.Places;
 import dev.steppe.agent.variable.TaskVariableReader;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
@@ -23,8 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +108,12 @@ final class ServerRole implements AutoCloseable {
         return new ServerConfig(
                 raft,
                 directory.path(),
-                new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes, false).with(new ServerConfig.Discovery(true, own.joinAddresses().stream().map(HostAddress::toString).toList()))
+                new ServerConfig.Lanes(FEDERATION_ID, own.listening().requests().toString(), lanes, false)
+                        .with(new ServerConfig.Discovery(
+                                true,
+                                own.joinAddresses().stream()
+                                        .map(HostAddress::toString)
+                                        .toList()))
                         .withAuthoritativeRegion(own.authoritativeRegion()),
                 ServerDefaults.work(own.plannerCount()).with(own.reservation()),
                 own.watcher().settings(),

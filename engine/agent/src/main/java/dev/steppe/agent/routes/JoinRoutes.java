@@ -75,7 +75,8 @@ final class JoinRoutes {
     /** Yields the reason of a failure; empty after a success. */
     private static CompletableFuture<String> join(Region region, String address) {
         return region.accepted(region.access().joinRegion(address))
-                .handle((done, fault) -> fault == null ? "" : String.valueOf(causeOf(fault).getMessage()))
+                .handle((done, fault) ->
+                        fault == null ? "" : String.valueOf(causeOf(fault).getMessage()))
                 .toCompletableFuture();
     }
 
@@ -121,8 +122,8 @@ final class JoinRoutes {
         return region.read(GatewayMessage.DescribeMembers::new, Members.class)
                 .thenCompose(members -> {
                     MemberState member = members.members().stream()
-                            .filter(server ->
-                                    ServerRoutes.nameOf(region, server.memberId()).equals(node))
+                            .filter(server -> ServerRoutes.nameOf(region, server.memberId())
+                                    .equals(node))
                             .findFirst()
                             .orElseThrow(() -> unknown(node));
                     if (ServerHealth.isAlive(
