@@ -15,6 +15,8 @@ public final class ServerAddresses {
 
     private final Region region;
     private final AtomicBoolean isWriting = new AtomicBoolean();
+    private boolean isFollowing;
+    private boolean hasSeenLeader;
 
     public ServerAddresses(Region region) {
         this.region = region;
@@ -25,13 +27,26 @@ public final class ServerAddresses {
         return Tables.SERVER_ADDRESSES.valueOr(region.access().view(), memberId, "");
     }
 
-    /** Writes the address of this server if it is not known. Called every {@link #PERIOD_SECONDS}; returns at once. */
+    /**
+     * Writes the address of this server if it is not known. Called on the feed's executor every
+     * {@link #PERIOD_SECONDS}; returns at once.
+     */
     public void publish() {
+        if (!isFollowing) {
+            isFollowing = true;
+            // Other regions need the address as soon as there is a leader, not a period later.
+            region.feed().follow(view -> {
+                if (!hasSeenLeader) {
+                    publish();
+                }
+            });
+        }
         String own = region.access().places().own();
         int memberId = region.access().status().memberId();
         boolean isDue = !own.isEmpty()
                 && region.access().status().leaderId() >= 0
                 && !of(region, memberId).equals(own);
+        hasSeenLeader |= region.access().status().leaderId() >= 0;
         if (isDue && isWriting.compareAndSet(false, true)) {
             Write write = Tables.SERVER_ADDRESSES.put(memberId, own, Command.ANY_INDEX);
             CompletionStage<Region.Attempt> unused =
