@@ -3,6 +3,7 @@ package dev.steppe.agent.process;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RemoteRights;
+import dev.steppe.agent.state.ServerApiAddresses;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
 import dev.steppe.client.AssignedAllocation;

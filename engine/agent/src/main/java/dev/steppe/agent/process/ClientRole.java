@@ -5,6 +5,7 @@ import dev.steppe.agent.config.HostAddress;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess.Places;
 import dev.steppe.agent.state.RemoteRights;
+import dev.steppe.agent.state.ServerApiAddresses;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.client.link.GatewayClient;

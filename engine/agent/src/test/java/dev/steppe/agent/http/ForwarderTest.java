@@ -27,6 +27,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -227,6 +228,7 @@ final class ForwarderTest {
     }
 
     @Test
+    @Tag("campaign")
     void waitingRequestsHoldUpNeitherOtherRequestsNorOtherRegions() throws Exception {
         Agent busy = agent().become(CURRENT);
         for (int i = 0; i < 300; i++) {
@@ -276,6 +278,7 @@ final class ForwarderTest {
     }
 
     @Test
+    @Tag("campaign")
     void sendsATokenOnlyToTheExpectedCertificateAndLendsItsOwnToNobody() throws Exception {
         HttpTls own = tls("east/server");
         forwarder = new Forwarder(loops, own);

@@ -1,4 +1,4 @@
-package dev.steppe.agent.process;
+package dev.steppe.agent.state;
 
 import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
@@ -17,7 +17,7 @@ import org.agrona.concurrent.NanoClock;
  * Where the servers of a client's region have their HTTP APIs. The client requests the addresses over its link, and
  * only while its agent forwards requests. Thread-safe.
  */
-final class ServerApiAddresses {
+public final class ServerApiAddresses {
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(5);
     /** Older addresses are still used while the region does not respond, as its servers may serve stale reads. */
     private static final long REFRESH_WAIT_MS = 1_000;
@@ -32,13 +32,13 @@ final class ServerApiAddresses {
     private CompletableFuture<List<String>> lookup = CompletableFuture.completedFuture(List.of());
     private long lookupNs;
 
-    ServerApiAddresses(ServerRequests servers, NanoClock clock) {
+    public ServerApiAddresses(ServerRequests servers, NanoClock clock) {
         this.servers = servers;
         this.clock = clock;
     }
 
     /** Never empty; fails with {@link RequestRefused} instead. */
-    synchronized CompletionStage<List<String>> find() {
+    public synchronized CompletionStage<List<String>> find() {
         if (lookup.isDone() && (known.isEmpty() || clock.nanoTime() - lookupNs > FRESH_NS)) {
             lookupNs = clock.nanoTime();
             lookup = new CompletableFuture<List<String>>()
