@@ -11,9 +11,14 @@ import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.region.RegionMessage;
+import dev.steppe.replication.Publisher;
+import dev.steppe.replication.Replicator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +81,51 @@ final class ReplicationLoadTest {
                 20_000,
                 () -> ReplicationStatus.in(follower.view()).differences().isEmpty()));
         assertEquals(List.of(CLASHING, OTHER), AclTables.ROLES.keys(follower.view()));
+    }
+
+    /** The simulated log cannot show this: a deposed leader there has the newest state. */
+    @Test
+    void respondsWithOnePageAndOnlyAfterALinearizableRead() {
+        write(
+                source,
+                IntStream.range(0, TOKEN_COUNT)
+                        .mapToObj(ReplicationLoadTest::token)
+                        .toList());
+        federate();
+        RecordedEffects effects = new RecordedEffects(new ArrayList<>(), new ArrayList<>());
+        Publisher publisher = new Publisher(source.name(), effects, () -> 1);
+        RegionMessage pull = new RegionMessage.Pull(new RegionMessage.RequestId(1, 1), 0, "", 0, List.of());
+        publisher.onMessage(follower.name(), 1, pull, 0);
+        publisher.doWork(source.view(), 10_000);
+        assertEquals(List.of(), effects.sent());
+
+        effects.reads().forEach(Runnable::run);
+        publisher.doWork(source.view(), 10_000);
+        assertEquals(1, effects.sent().size());
+        RegionMessage.Pulled page = (RegionMessage.Pulled) effects.sent().get(0);
+        assertTrue(page.hasMore() && page.changes().size() < TOKEN_COUNT / 2);
+    }
+
+    private record RecordedEffects(List<RegionMessage> sent, List<Runnable> reads) implements Replicator.Effects {
+        @Override
+        public void send(String region, int memberId, RegionMessage message) {
+            sent.add(message);
+        }
+
+        @Override
+        public void propose(Command command, Consumer<Replicator.Outcome> onEnd) {
+            throw new AssertionError("the version is in the history already");
+        }
+
+        @Override
+        public void read(Runnable onReadable) {
+            reads.add(onReadable);
+        }
+
+        @Override
+        public void warn(String message) {
+            throw new AssertionError(message);
+        }
     }
 
     private void federate() {
