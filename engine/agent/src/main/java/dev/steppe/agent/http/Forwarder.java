@@ -1,6 +1,7 @@
 package dev.steppe.agent.http;
 
 import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.http.AgentConnections.Peer;
@@ -101,7 +102,11 @@ public final class Forwarder {
                             + destination.name() + ": check the addresses that the agents advertise"));
             return;
         }
-        boolean withholdsKey = request.lacksCertificate() || exchange.client() != null;
+        if (exchange.client() != null) {
+            exchange.respond(Response.text(FORBIDDEN, "a client must request data from the node that has them"));
+            return;
+        }
+        boolean withholdsKey = request.lacksCertificate();
         destination.addresses().whenComplete((addresses, fault) -> {
             if (fault == null) {
                 List<Peer> peers = addresses.stream()
