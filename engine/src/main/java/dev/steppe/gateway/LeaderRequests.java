@@ -218,7 +218,7 @@ public final class LeaderRequests {
         if (OlderPeers.lacksNonVoters(request, link.peerLevel())) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "knows no non-voting servers");
         }
-        if (request instanceof GatewayMessage.ReadRights && link.peerVersion() == 0) {
+        if (OlderPeers.lacksTokens(request, link.peerLevel())) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "has no tokens");
         }
         return lengthBytes <= link.frameMaxBytes()

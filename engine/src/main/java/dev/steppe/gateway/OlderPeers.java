@@ -5,6 +5,7 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.ChangeMembers;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.gateway.GatewayMessage.Proxy;
+import dev.steppe.gateway.GatewayMessage.ReadRights;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Relayed;
 import dev.steppe.gateway.GatewayMessage.RelayedResponse;
@@ -31,6 +32,11 @@ final class OlderPeers {
             return new Servers(found.requestId(), found.proxy().memberId(), List.of(found.proxy()));
         }
         return response;
+    }
+
+    /** Whether the request is for the rights of a token, and the peer knows no tokens. */
+    static boolean lacksTokens(Ask request, int peerLevel) {
+        return request instanceof ReadRights && !ApplyRule.KEEPS_ACLS.holdsAt(peerLevel);
     }
 
     /** Whether the request is of a non-voting server, and the peer knows no such servers. */

@@ -10,6 +10,7 @@ import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.NotLeader;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Unknown;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.transport.BuildVersions;
 import dev.steppe.transport.Link;
 import dev.steppe.transport.LinkDown;
@@ -119,6 +120,16 @@ final class LeaderRequestsTest {
         work();
         assertEquals(List.of(5L, 5L), server.received);
         assertEquals(1, responses.size());
+    }
+
+    @Test
+    void requestsNoRightsFromAServerWithoutTokens() throws Exception {
+        connect(BuildVersions.VERSION);
+        requests.ask(new GatewayMessage.ReadRights(5, ""), responses::add);
+        work();
+        assertEquals(List.of(), server.received);
+        assertEquals(
+                RefusalCode.PEER_TOO_OLD, ((Refused) responses.get(0)).refusal().code());
     }
 
     @Test
