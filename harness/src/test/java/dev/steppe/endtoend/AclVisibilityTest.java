@@ -179,6 +179,8 @@ final class AclVisibilityTest {
         region.send(403, secret, "PUT", "/v1/volume/host/create?namespace=shop", volume.formatted("b", "hidden", ""));
         region.send(403, secret, "PUT", "/v1/volume/host/create", volume.formatted("b", "shop", "first"));
         region.send(200, secret, "PUT", "/v1/volume/host/create", volume.formatted("b", "shop", "second"));
+        region.send(200, secret, "PUT", "/v1/volume/host/create", volume.formatted("b", "shop", "second"));
+        region.send(403, secret, "PUT", "/v1/volume/host/create", volume.formatted("data", "shop", "second"));
         assertEquals(
                 List.of("second"),
                 region.send(200, secret, "GET", "/v1/volumes?namespace=*", "")

@@ -170,9 +170,15 @@ final class VolumeRoutes {
             return call.rights().allows(capability, namespace(call, wanted))
                     && view.volumes().stream()
                             .filter(volume -> volume.id().equals(wanted.text("ID")))
-                            .allMatch(volume ->
-                                    volume.kind() == Kind.HOST && call.rights().allows(capability, volume.namespace()));
+                            .allMatch(volume -> mayReplace(call.rights(), capability, volume, wanted.text("Name")));
         });
+    }
+
+    /** Policies grant mounts by name, so a new name must not open data that the token may not mount. */
+    private static boolean mayReplace(Rights rights, Capability capability, Volume volume, String newName) {
+        return volume.kind() == Kind.HOST
+                && rights.allows(capability, volume.namespace())
+                && (newName.equals(volume.name()) || rights.allows(Capability.MOUNT_READWRITE, volume.name()));
     }
 
     private static String namespace(Call call, Description wanted) {
