@@ -125,6 +125,30 @@ final class AuditTrailTest {
     }
 
     @Test
+    void callersWithoutAValidTokenCannotFillTheLog() throws Exception {
+        String names = "{'EvalIDs': [" + ("'" + "\u20ac".repeat(256) + "', ").repeat(31) + "'last']}";
+        try (LocalAgents agents = new LocalAgents(directory)) {
+            start(agents, "enforced");
+            for (int i = 0; i < 100; i++) { // The two lines of each have 100 kB.
+                send(403, "", "DELETE", "/v1/evaluations", names);
+            }
+            String anonymous = "{'Name': 'anonymous', 'Rules': 'node_pool \\'*\\' { policy = \\'write\\' }'}";
+            send(200, ROOT, "PUT", "/v1/acl/policy/anonymous", anonymous);
+            for (int i = 0; i < 300; i++) { // Short lines use up the rest of the budget.
+                send(403, "", "GET", "/v1/job/" + "j".repeat(200), "");
+            }
+            send(200, "", "PUT", "/v1/node/pools", "{'Name': '" + "q".repeat(128) + "', 'Namespace': 'default'}");
+        }
+        assertTrue(Files.size(file()) < 3 << 20, "two hours' budget at most, but " + Files.size(file()));
+        List<JsonNode> lines = lines();
+        assertTrue(lines.stream().anyMatch(line -> line.path("stage").asText().equals("lost")));
+        JsonNode last = lines.get(lines.size() - 1);
+        assertEquals(
+                "anonymous accepted",
+                last.at("/token/status").asText() + " " + last.path("outcome").asText());
+    }
+
+    @Test
     void refusesChangesAndCommandsButServesReadsWhileAnEnforcedLogFails() throws Exception {
         try (LocalAgents agents = new LocalAgents(directory)) {
             start(agents, "enforced");

@@ -99,7 +99,7 @@ final class ConsistentReadTest {
                     isElecting.set(false);
                 }
                 Object result = method.invoke(real, arguments);
-                return result instanceof RaftStatus status && isElecting.get() ? withoutLeader(status) : result;
+                return result instanceof RaftStatus status && isElecting.get() ? asFollower(status, -1) : result;
             };
             RegionAccess access = (RegionAccess)
                     Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {RegionAccess.class}, electing);
@@ -111,12 +111,12 @@ final class ConsistentReadTest {
         }
     }
 
-    private static RaftStatus withoutLeader(RaftStatus status) {
+    static RaftStatus asFollower(RaftStatus status, int leaderId) {
         return new RaftStatus(
                 status.memberId(),
                 RaftStatus.Role.FOLLOWER,
                 status.term(),
-                -1,
+                leaderId,
                 status.indexes(),
                 status.stateHash(),
                 status.durability(),

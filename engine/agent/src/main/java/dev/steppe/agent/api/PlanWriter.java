@@ -16,9 +16,9 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Writes what the submission of a job would do. */
@@ -39,8 +39,14 @@ public final class PlanWriter {
         this.rows = rows;
     }
 
-    /** What the request adds to a plan; {@code nowMs} is the wall clock, for the next launch of a periodic job. */
-    public record Options(boolean withDiff, String warnings, long checkIndex, long nowMs) {}
+    /**
+     * What the request adds to a plan.
+     *
+     * @param nowMs the wall clock, for the next launch of a periodic job
+     * @param namespaces those whose preempted allocations are shown
+     */
+    public record Options(
+            boolean withDiff, String warnings, long checkIndex, long nowMs, Predicate<String> namespaces) {}
 
     /**
      * The response to a plan.
@@ -65,7 +71,7 @@ public final class PlanWriter {
                 current == null ? 0 : current.indexes().jobModifyIndex(),
                 /* createdEvals= */ null,
                 options.withDiff() ? DiffWriter.diff(replaced, job, labelled) : null,
-                new JobPlan.Annotations(updates, preempted(run)),
+                new JobPlan.Annotations(updates, preempted(run, options.namespaces())),
                 failures.isEmpty() ? null : failures,
                 place == null ? null : ApiQueue.Place.of(place),
                 nextLaunch(job, options.nowMs()),
@@ -74,12 +80,12 @@ public final class PlanWriter {
                 options.checkIndex());
     }
 
-    private List<ApiAllocation.Stub> preempted(DryRun run) {
+    private List<ApiAllocation.Stub> preempted(DryRun run, Predicate<String> namespaces) {
         return run.groups().stream()
                 .flatMap(group -> group.placements().stream())
                 .flatMap(placement -> placement.preempted().stream())
                 .map(rows.view()::allocation)
-                .filter(Objects::nonNull)
+                .filter(row -> row != null && namespaces.test(row.slot().job().namespace()))
                 .map(new AllocationWriter(rows)::stub)
                 .toList();
     }

@@ -36,6 +36,9 @@ public final class AuditLog implements AutoCloseable {
     private static final long CLOSE_WAIT_SECONDS = 10;
     private static final long THREAD_IDLE_SECONDS = 10;
 
+    /** For the first lines of requests without a valid token. By default, they need weeks to fill all files. */
+    private static final long UNIDENTIFIED_BYTES_PER_HOUR = 512 << 10;
+
     /** With only ASCII in the file, no text of a user ends a line, or steers a terminal. */
     private static final ObjectWriter JSON = Jackson.MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
@@ -66,12 +69,17 @@ public final class AuditLog implements AutoCloseable {
     private final BlockingQueue<Entry> queue = new LinkedBlockingQueue<>();
     private final AtomicLong lostCount = new AtomicLong();
     private final Repetition losses = new Repetition(System::nanoTime);
+    private final ByteBudget unidentified;
+
+    /** Whether the last batch could not be written. */
+    private volatile boolean isFailing;
 
     AuditLog(AuditConfig config, LongSupplier wallClock, ExecutorService writer) {
         this.config = config;
         this.wallClock = wallClock;
         this.writer = writer;
         file = new AuditFile(config);
+        unidentified = new ByteBudget(UNIDENTIFIED_BYTES_PER_HOUR, TimeUnit.HOURS.toMillis(1), wallClock);
     }
 
     /** Fails if the file cannot be written. {@code wallClock} in Unix milliseconds. */
@@ -100,6 +108,18 @@ public final class AuditLog implements AutoCloseable {
 
     boolean isEnforced() {
         return config.isEnforced();
+    }
+
+    /**
+     * Whether a line of a caller without a valid token is to be appended; otherwise it counts as lost. While the file
+     * cannot be written no line is left out, since its failure is what refuses the request.
+     */
+    boolean hasBudgetFor(ObjectNode fields) {
+        boolean hasBudget = isFailing || unidentified.trySpend(bytes(fields).length);
+        if (!hasBudget) {
+            lostCount.incrementAndGet();
+        }
+        return hasBudget;
     }
 
     /** Enqueues a line with {@code fields}. The result is whether it has reached the disk. */
@@ -141,15 +161,21 @@ public final class AuditLog implements AutoCloseable {
             }
             file.append(lines);
         } catch (IOException fault) {
+            isFailing = true;
             lose(batch, fault.toString());
             return;
         }
+        isFailing = false;
         lostCount.addAndGet(-lostBefore);
         batch.forEach(entry -> entry.isWritten.complete(true));
     }
 
-    private static byte[] bytes(ObjectNode line) throws JsonProcessingException {
-        return (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.US_ASCII);
+    private static byte[] bytes(ObjectNode line) {
+        try {
+            return (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.US_ASCII);
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException("a tree of texts and numbers cannot be written as JSON", impossible);
+        }
     }
 
     private void lose(List<Entry> entries, String reason) {

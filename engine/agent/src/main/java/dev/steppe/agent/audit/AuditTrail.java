@@ -34,13 +34,10 @@ import java.util.function.Consumer;
 
 /**
  * Records the requests that change something, run a command or copy stored data: before they have any effect, and with
- * their outcome. Of other requests only denials are recorded. Thread-safe.
+ * their outcome. Of other requests only denials are recorded. Callers without a valid token share a budget, so that
+ * they cannot rotate the history away; beyond it, only their accepted requests are recorded. Thread-safe.
  */
 public final class AuditTrail {
-    /** Their verb is that of a change only because they have a body. */
-    private static final Set<String> READS_WITH_BODY =
-            Set.of("/v1/search", "/v1/search/fuzzy", "/v1/jobs/parse", "/v1/validate/job", "/v1/job/{job}/plan");
-
     private static final Set<String> SENSITIVE_READS = Set.of(
             ApiPaths.REGION_SNAPSHOT,
             ApiPaths.snapshotPath("{id}"),
@@ -65,10 +62,8 @@ public final class AuditTrail {
     }
 
     /** Whether a request of the route is recorded whatever its outcome. */
-    static boolean isRecorded(Route route) {
-        return route.method().equals("GET")
-                ? route.endpoint() instanceof Route.Write || SENSITIVE_READS.contains(route.path())
-                : !READS_WITH_BODY.contains(route.path());
+    private static boolean isRecorded(Route route) {
+        return route.isChange() || SENSITIVE_READS.contains(route.path());
     }
 
     /**
@@ -86,22 +81,43 @@ public final class AuditTrail {
             handler.accept(new AuditedExchange(exchange, (body, status) -> {
                 if (status == FORBIDDEN) {
                     Map<String, String> names = ObjectNames.of(match.parameters(), request.query(), Content.NONE);
-                    var unused = log.append(Stage.DENIED, describe(own, request, exchange, route, names));
+                    ObjectNode denied = describe(own, request, exchange, route, names);
+                    if (isIdentified(denied) || log.hasBudgetFor(denied)) {
+                        var unused = log.append(Stage.DENIED, denied);
+                    }
                 }
             }));
             return;
         }
         Map<String, String> names = ObjectNames.of(match.parameters(), request.query(), request.body());
         ObjectNode received = describe(own, request, exchange, route, names);
+        boolean hasBothLines = isIdentified(received) || log.hasBudgetFor(received);
         Exchange audited = new AuditedExchange(exchange, (body, status) -> {
-            var unused = log.append(Stage.COMPLETED, completed(own, request.secret(), received, body, status));
+            ObjectNode completed = completed(own, request.secret(), received, body, status);
+            if (hasBothLines || status < BAD_REQUEST || isIdentified(completed)) {
+                var unused = log.append(Stage.COMPLETED, completed);
+            }
         });
+        if (!hasBothLines) {
+            handler.accept(audited);
+            return;
+        }
         CompletableFuture<Boolean> isWritten = log.append(Stage.RECEIVED, received);
         if (log.isEnforced()) {
             var unused = isWritten.thenAccept(written -> resume(written, audited, executor, handler));
         } else {
             handler.accept(audited);
         }
+    }
+
+    /** Without ACLs, every caller is an operator. */
+    private static boolean isIdentified(ObjectNode line) {
+        String status = line.path("token").path("status").asText();
+        return status.equals(word(Rights.Status.VALID)) || status.equals(word(Rights.Status.DISABLED));
+    }
+
+    private static String word(Rights.Status status) {
+        return status.name().toLowerCase(Locale.ROOT);
     }
 
     private RouteTable.Match match(Request request) {
@@ -141,8 +157,7 @@ public final class AuditTrail {
     }
 
     private static void putToken(ObjectNode line, Rights rights) {
-        ObjectNode fields =
-                line.putObject("token").put("status", rights.status().name().toLowerCase(Locale.ROOT));
+        ObjectNode fields = line.putObject("token").put("status", word(rights.status()));
         AclToken token = rights.token();
         if (token != null) {
             fields.put("accessor", token.accessorId()).put("name", token.spec().name());

@@ -88,13 +88,13 @@ final class AclLoginRoutes {
     }
 
     private static Found none(RegionState state, boolean isAllowed) {
-        AclRequests.require(isAllowed);
+        Call.require(isAllowed);
         return Found.of(state, () -> ApiJson.tree(List.of()), Table.KEY_VALUES);
     }
 
     /** A region that follows another one never bootstraps, except by a reset, which yields a local token. */
     private CompletionStage<Written> bootstrap(Call call) {
-        AclRequests.rights(call);
+        AclRequests.requireEnabled(call);
         RegionAccess access = call.region().access();
         boolean isFollower = access.authority().isElsewhere();
         if (isFollower && resetIndex(access.view()) == 0) {
@@ -145,9 +145,9 @@ final class AclLoginRoutes {
 
     /** Replaces the token's earlier one-time token, so that no token can fill the table. */
     private CompletionStage<Written> createOneTime(Call call) {
-        AclToken own = AclRequests.validRights(call).token();
+        AclToken own = AclRequests.rights(call).token();
         if (own == null) {
-            throw AclRequests.denied();
+            throw Call.denied();
         }
         String oneTimeSecret = UUID.randomUUID().toString();
         OneTimeToken oneTime = new OneTimeToken(
@@ -174,12 +174,12 @@ final class AclLoginRoutes {
 
     /** Of requests that race, only the one that deletes the row gets the secret. */
     private CompletionStage<Written> exchange(Call call) {
-        AclRequests.rights(call);
+        AclRequests.requireEnabled(call);
         String oneTimeSecret = new Description(call.secretJson()).text("OneTimeSecretID");
         return call.region().newestState().thenCompose(state -> {
             Row<String, OneTimeToken> row = AclTables.ONE_TIME_TOKENS.get(state.view(), Secrets.hash(oneTimeSecret));
             if (row == null || row.value().expirationTimeMs() <= wallClock.getAsLong()) {
-                throw AclRequests.denied();
+                throw Call.denied();
             }
             return call.region()
                     .write(AclTables.ONE_TIME_TOKENS.delete(row.key(), row.modifyIndex()))
@@ -191,7 +191,7 @@ final class AclLoginRoutes {
     private Written exchanged(Attempt attempt, String secret) {
         StateView view = attempt.state().view();
         Rights rights = AclTables.rightsOfHash(view, Secrets.hash(secret)).at(wallClock.getAsLong());
-        AclRequests.require(attempt.isWritten() && rights.status() == Rights.Status.VALID);
+        Call.require(attempt.isWritten() && rights.status() == Rights.Status.VALID);
         Row<String, AclToken> row = AclRequests.written(
                 AclTables.TOKENS,
                 attempt,

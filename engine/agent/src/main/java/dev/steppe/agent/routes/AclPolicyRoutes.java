@@ -62,7 +62,7 @@ final class AclPolicyRoutes {
     }
 
     private static Found list(Call call, RegionState state, boolean showsAll) {
-        List<String> own = AclRequests.validRights(call).policies();
+        List<String> own = AclRequests.rights(call).policies();
         return Found.list(
                 state,
                 () -> Listing.<Row<String, AclPolicy>>of(
@@ -78,9 +78,9 @@ final class AclPolicyRoutes {
     }
 
     private static Found show(Call call, RegionState state) {
-        Rights rights = AclRequests.validRights(call);
+        Rights rights = AclRequests.rights(call);
         String name = call.path("name");
-        AclRequests.require(rights.isManagement() || rights.policies().contains(name));
+        Call.require(rights.isManagement() || rights.policies().contains(name));
         Row<String, AclPolicy> row = AclTables.POLICIES.get(state.view(), name);
         return row == null
                 ? Found.nothing(state, Table.KEY_VALUES, "ACL policy not found")
@@ -91,7 +91,7 @@ final class AclPolicyRoutes {
     }
 
     private static CompletionStage<Written> put(Call call) {
-        AclRequests.requireManagement(call);
+        AclRequests.requireEnabled(call);
         Description body = new Description(call.json());
         String name = call.path("name");
         AclRequests.check(body.text("Name").equals(name) ? "" : "ACL policy name does not match request path");
@@ -116,7 +116,7 @@ final class AclPolicyRoutes {
     }
 
     private static CompletionStage<Written> delete(Call call) {
-        AclRequests.requireManagement(call);
+        AclRequests.requireEnabled(call);
         ReplicationRoutes.forwardWrite(call, ReplicatedKind.POLICY, call.path("name"));
         return write(call, AclTables.POLICIES.delete(call.path("name"), Command.ANY_INDEX));
     }

@@ -2,7 +2,6 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.CONFLICT;
-import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.routing.Call;
@@ -24,34 +23,17 @@ final class AclRequests {
 
     private AclRequests() {}
 
-    /** The rights of the request, whatever their status; refuses the request if ACLs are off. */
-    static Rights rights(Call call) {
-        Rights rights = call.rights();
-        if (rights.status() == Rights.Status.DISABLED) {
+    /** With ACLs off, the rule of a route admits every request. */
+    static void requireEnabled(Call call) {
+        if (call.rights().status() == Rights.Status.DISABLED) {
             throw new RequestRefused(BAD_REQUEST, "ACL support disabled"); // Tools match on these words.
         }
-        return rights;
     }
 
-    /** The same, but an unknown or expired token is refused as well. */
-    static Rights validRights(Call call) {
-        Rights rights = rights(call);
-        require(rights.status() == Rights.Status.VALID || rights.status() == Rights.Status.ANONYMOUS);
-        return rights;
-    }
-
-    static void requireManagement(Call call) {
-        require(rights(call).isManagement());
-    }
-
-    static void require(boolean isAllowed) {
-        if (!isAllowed) {
-            throw denied();
-        }
-    }
-
-    static RequestRefused denied() {
-        return new RequestRefused(FORBIDDEN, "Permission denied");
+    /** The rights of the request; refuses the request if ACLs are off. */
+    static Rights rights(Call call) {
+        requireEnabled(call);
+        return call.rights();
     }
 
     /** Refuses the request unless {@code violation} is empty. */

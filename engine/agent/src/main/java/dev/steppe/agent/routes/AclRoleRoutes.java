@@ -86,7 +86,7 @@ final class AclRoleRoutes {
     }
 
     private static Found list(Call call, RegionState state) {
-        Rights rights = AclRequests.validRights(call);
+        Rights rights = AclRequests.rights(call);
         return Found.list(
                 state,
                 () -> Listing.<Row<String, AclRole>>of(
@@ -102,7 +102,7 @@ final class AclRoleRoutes {
     }
 
     private static Found show(Call call, RegionState state, @Nullable Row<String, AclRole> row) {
-        AclRequests.require(maySee(AclRequests.validRights(call), row));
+        Call.require(maySee(AclRequests.rights(call), row));
         return row == null
                 ? Found.nothing(state, Table.KEY_VALUES, NO_ROLE)
                 : Found.ofKey(
@@ -112,7 +112,7 @@ final class AclRoleRoutes {
     }
 
     private static CompletionStage<Written> put(Call call) {
-        AclRequests.requireManagement(call);
+        AclRequests.requireEnabled(call);
         Description body = new Description(call.json());
         String givenId = body.text("ID");
         AclRequests.check(
@@ -143,7 +143,7 @@ final class AclRoleRoutes {
     }
 
     private static CompletionStage<Written> delete(Call call) {
-        AclRequests.requireManagement(call);
+        AclRequests.requireEnabled(call);
         ReplicationRoutes.forwardWrite(call, ReplicatedKind.ROLE, call.path("id"));
         return AclRequests.write(call, view -> {
                     if (AclTables.ROLES.stored(view, call.path("id")) == null) {

@@ -101,7 +101,7 @@ final class AclTokenRoutes {
     }
 
     private static Found list(Call call, RegionState state) {
-        AclRequests.requireManagement(call);
+        AclRequests.requireEnabled(call);
         boolean showsLocal = !call.query().flag("global");
         Listing<Row<String, AclToken>> listing = Listing.of(
                 ApiAclToken.Stub.class,
@@ -121,17 +121,19 @@ final class AclTokenRoutes {
     }
 
     private static Found showOwn(Call call, RegionState state) {
-        if (AclRequests.rights(call).status() == Rights.Status.EXPIRED) {
+        Rights rights = AclRequests.rights(call);
+        Call.require(rights.status() != Rights.Status.UNKNOWN);
+        if (rights.status() == Rights.Status.EXPIRED) {
             throw new RequestRefused(ERROR, "ACL token expired");
         }
-        AclToken own = AclRequests.validRights(call).token();
+        AclToken own = rights.token();
         return own == null
                 ? Found.of(state, () -> ApiJson.tree(ApiAclToken.ANONYMOUS), Table.KEY_VALUES)
                 : show(call, state, own.accessorId());
     }
 
     private static Found show(Call call, RegionState state, String accessorId) {
-        AclRequests.require(AclRequests.validRights(call).isManagement() || isOwn(call, accessorId));
+        Call.require(AclRequests.rights(call).isManagement() || isOwn(call, accessorId));
         Row<String, AclToken> row = AclTables.TOKENS.get(state.view(), accessorId);
         return row == null
                 ? Found.nothing(state, Table.KEY_VALUES, "ACL token not found")
@@ -151,7 +153,7 @@ final class AclTokenRoutes {
     }
 
     private CompletionStage<Written> put(Call call) {
-        AclRequests.requireManagement(call);
+        AclRequests.requireEnabled(call);
         Description body = new Description(call.secretJson());
         String accessorId = body.text("AccessorID");
         String inPath = call.path("accessor");
@@ -283,7 +285,7 @@ final class AclTokenRoutes {
 
     /** A copy is revoked here first, so that its deletion does not depend on the authoritative region. */
     private CompletionStage<Written> delete(Call call) {
-        AclRequests.requireManagement(call);
+        AclRequests.requireEnabled(call);
         String accessorId = call.path("accessor");
         if (AclTables.TOKENS.stored(call.region().access().view(), accessorId) == null) {
             ReplicationRoutes.forwardWrite(call, ReplicatedKind.TOKEN, accessorId);

@@ -30,6 +30,7 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Endpoint;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.RouteTable;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.BlockingQueries;
 import dev.steppe.agent.state.FeedExecutor;
 import dev.steppe.agent.state.ReadBarrier;
@@ -98,7 +99,6 @@ public final class ApiServer implements AutoCloseable {
     private final Forwarder forwarder;
     private final Forwarding forwarding;
     private final StatePoller poller = new StatePoller(feeds);
-    private final ReplicationWaits replicationWaits = new ReplicationWaits(poller);
     private final RepeatedWrites repeatedWrites;
     private final ReadDispatcher reads;
     private final Regions regions;
@@ -120,7 +120,6 @@ public final class ApiServer implements AutoCloseable {
         tls = options.tls() == null ? null : new HttpTls(options.tls(), options.clientCertificates());
         certificateCheck = new ClientCertificateCheck(options.clientCertificates());
         certificates = options.certificates();
-        tokens = new TokenCheck(options.acl(), accesses, wallClock, feeds);
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
         forwarder = Forwarder.start(loops, tls);
         forwarding = new Forwarding(
@@ -136,6 +135,7 @@ public final class ApiServer implements AutoCloseable {
             followed.add(new Region(
                     access, feed, new ReadBarrier(access, feed), blockingQueries, new ResponseCache(), workers));
         }
+        tokens = new TokenCheck(options.acl(), followed, wallClock, feeds);
         regions = new Regions(followed, forwarder, tls != null);
         for (Region region : followed) {
             if (region.access().isServer()) {
@@ -313,11 +313,6 @@ public final class ApiServer implements AutoCloseable {
                 return;
             }
             Region target = region.isEmpty() ? own : regions.named(region);
-            CompletionStage<Void> lookUp = isLookedUp ? null : tokens.lookUp(route, target, request);
-            if (lookUp != null) {
-                handleAfter(lookUp, own, request, exchange);
-                return;
-            }
             Call call = new Call(
                     target,
                     regions,
@@ -327,8 +322,9 @@ public final class ApiServer implements AutoCloseable {
                     route.inputs(),
                     passed.options(),
                     tokens.caller(route, target, request, exchange));
-            if (!isLookedUp && TokenCheck.mayArrive(target, call.caller())) {
-                handleAfter(arrivalOfToken(call), own, request, exchange);
+            CompletionStage<Void> lookUp = isLookedUp ? null : tokens.lookUp(route, call, request);
+            if (lookUp != null) {
+                handleAfter(lookUp, own, request, exchange);
                 return;
             }
             certificateCheck.require(request, call.rights());
@@ -345,10 +341,6 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    private CompletionStage<Void> arrivalOfToken(Call call) {
-        return replicationWaits.until(() -> call.rightsIn(call.region()).status() != Rights.Status.UNKNOWN);
-    }
-
     private void handleAfter(CompletionStage<Void> lookUp, Region own, Request request, Exchange exchange) {
         lookUp.whenComplete((unused, fault) -> {
             if (fault == null) {
@@ -362,11 +354,17 @@ public final class ApiServer implements AutoCloseable {
     /** A request that its route's rule has admitted in a region of this process. */
     private record Admitted(Route route, Call call, List<String> warnings, Request request) {}
 
-    /** A caller without rights must not fill the log. Its writes, a bootstrap or a login, succeed only once anyway. */
+    /**
+     * Anybody can send the id of a write, and a caller that may change nothing must not fill the log with receipts. The
+     * writes that need no right, a bootstrap or a login, are harmless when repeated.
+     */
     private static boolean needsReceipt(Admitted admitted) {
         Call call = admitted.call();
+        Route route = admitted.route();
         return !admitted.request().provenance().writeId().isEmpty()
-                && !admitted.route().method().equals("GET")
+                && route.isChange()
+                && route.rule() != Rule.ANYONE
+                && route.rule() != Rule.FILTERED
                 && call.region().access().isServer()
                 && (call.rights().isManagement() || !call.rights().policies().isEmpty());
     }
@@ -384,11 +382,23 @@ public final class ApiServer implements AutoCloseable {
         } catch (RuntimeException | StackOverflowError fault) {
             if (mayAwaitLeader && Region.isNoLeader(fault)) {
                 poller.await(call.region().access()::isReady, LEADER_WAIT_MS)
-                        .thenRun(() -> compute(workers, List.of(exchange), () -> serve(admitted, exchange, false)));
+                        .thenRun(() -> compute(workers, List.of(exchange), () -> serveAgain(admitted, exchange)));
             } else {
                 exchange.respond(Responses.refusal(fault));
             }
         }
+    }
+
+    /** The new leader may have told this server that the token is deleted. */
+    private void serveAgain(Admitted admitted, Exchange exchange) {
+        Call call = admitted.call().withCurrentRights();
+        try {
+            call.authorize(call.region().access().view());
+        } catch (RuntimeException refusal) {
+            exchange.respond(Responses.refusal(refusal));
+            return;
+        }
+        serve(new Admitted(admitted.route(), call, admitted.warnings(), admitted.request()), exchange, false);
     }
 
     private void respond(Endpoint endpoint, Call call, List<String> warnings, Request request, Exchange exchange) {

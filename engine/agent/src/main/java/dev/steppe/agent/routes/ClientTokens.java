@@ -3,7 +3,10 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.config.AclConfig;
+import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.RemoteRights;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
@@ -11,9 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Checks tokens at the agent of a client, which requests the rights from its servers for each request. Any thread. */
-final class ClientTokens {
+final class ClientTokens implements TokenResolver {
     /** How often {@link #probe} runs. */
     static final long PROBE_SECONDS = 30;
 
@@ -39,13 +43,18 @@ final class ClientTokens {
         return config.isEnforced(remote.hasAcls());
     }
 
-    /** The rights as the servers last reported them. */
-    Rights rights(String secret) {
+    @Override
+    public Rights rights(String secret) {
         return isEnforced() ? remote.rights(hash(secret)).at(wallClock.getAsLong()) : Rights.DISABLED;
     }
 
+    @Override
+    public @Nullable CompletionStage<Void> lookUp(Route route, Request request, Rights known) {
+        return route.rule() != Rule.ANYONE || request.lacksCertificate() ? lookUp(request.secret()) : null;
+    }
+
     /** Completes when {@link #rights} is as current as it can be; fails if that is too old to decide on. */
-    CompletionStage<Void> lookUp(String secret) {
+    private CompletionStage<Void> lookUp(String secret) {
         boolean waits = isEnforced() || !areServersSilent;
         CompletableFuture<Boolean> responded = request(secret);
         return !waits
@@ -62,8 +71,8 @@ final class ClientTokens {
                         });
     }
 
-    /** Keeps the rights of an open stream current. */
-    void refresh(String secret) {
+    @Override
+    public void refresh(String secret) {
         if (isEnforced()) {
             CompletableFuture<Boolean> unused = request(secret);
         }

@@ -17,15 +17,10 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.RouteTable;
 import dev.steppe.agent.state.Region;
 import dev.steppe.model.placement.AllocationId;
-import java.util.Set;
 import java.util.StringJoiner;
 
 /** Decides which requests another agent serves, and on what terms they are forwarded. Any thread. */
 final class Forwarding {
-    /** Routes that change nothing, although their method is not GET. */
-    private static final Set<String> WITHOUT_EFFECT =
-            Set.of(ParseRoute.PATH, "/v1/validate/job", "/v1/job/{job}/plan", "/v1/search", "/v1/search/fuzzy");
-
     private final Forwarder forwarder;
     private final boolean needsOperator;
 
@@ -122,7 +117,7 @@ final class Forwarding {
         if (exchange.isUpgrade() || exchange.upload() != null) {
             return new Terms(Terms.UNBOUNDED, Effect.UNREPEATABLE);
         } else if (!route.method().equals("GET")) {
-            return new Terms(0, WITHOUT_EFFECT.contains(route.path()) ? Effect.NONE : Effect.RECEIPTED);
+            return new Terms(0, route.isChange() ? Effect.RECEIPTED : Effect.NONE);
         } else if (route.endpoint() instanceof Route.Streaming) {
             return new Terms(Terms.UNBOUNDED, Effect.NONE);
         }

@@ -118,12 +118,16 @@ final class JobReads {
                 () -> {
                     JobWriter writer = writer(state);
                     Children children = new Children(state.view());
+                    Predicate<String> readable = call.namespaces(Capability.READ_JOB);
                     return new Listing<JobVersion>(
                                     ApiJob.class,
                                     row -> place(row.key()),
                                     row -> writer.stub(
                                             row, children, call.query().flag("meta")),
-                                    writer::job)
+                                    // A filter on the whole job would reveal it to a token that may only list it.
+                                    row -> readable.test(row.key().namespace())
+                                            ? writer.job(row)
+                                            : writer.stub(row, children, true))
                             .write(jobs(call, state).stream(), call.query());
                 },
                 Table.JOBS,

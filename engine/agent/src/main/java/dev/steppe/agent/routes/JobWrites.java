@@ -493,7 +493,8 @@ final class JobWrites {
                 options.path("Diff").asBoolean(true),
                 submitted.verdict().warningText(),
                 checkIndex(state.view(), job.key()),
-                wallClock.getAsLong());
+                wallClock.getAsLong(),
+                namespace -> submitted.rights().allows(Capability.READ_JOB, namespace));
         JobPlan plan = new PlanWriter(state.rows()).plan(run, current, job, added);
         return CompletableFuture.completedFuture(new Written(state.view().index(), plan));
     }

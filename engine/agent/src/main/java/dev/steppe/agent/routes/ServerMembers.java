@@ -11,6 +11,7 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Regions;
+import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberState;
 import dev.steppe.gateway.GatewayMessage.Members;
@@ -155,7 +156,8 @@ final class ServerMembers {
         return regions.read(
                         regions.destination(name),
                         "/v1/agent/members?" + LOCAL + "=true",
-                        call.caller().secret())
+                        // The secret of a local token is of no use there, and must not leave its region.
+                        TokenRules.isGlobal(call.rights()) ? call.caller().secret() : "")
                 .thenCompose(response -> response.isMissingNode()
                         ? configured(regions, name)
                         : CompletableFuture.completedFuture(of(name, response)))

@@ -26,13 +26,13 @@ final class StreamGuard extends DelegatingExchange {
     private static final long PERIOD_SECONDS = 1;
 
     private final Call call;
-    private final TokenCheck tokens;
+    private final TokenResolver tokens;
     private final ScheduledExecutorService executor;
     private volatile boolean hasEnded;
     private volatile boolean isRevoked;
     private volatile @Nullable Future<?> timer;
 
-    StreamGuard(Exchange exchange, Call call, TokenCheck tokens, ScheduledExecutorService executor) {
+    StreamGuard(Exchange exchange, Call call, TokenResolver tokens, ScheduledExecutorService executor) {
         super(exchange);
         this.call = call;
         this.tokens = tokens;
@@ -80,7 +80,7 @@ final class StreamGuard extends DelegatingExchange {
     private void watch(Runnable revoke) {
         timer = executor.scheduleWithFixedDelay(
                 () -> {
-                    tokens.refresh(call.region(), call.caller().secret());
+                    tokens.refresh(call.caller().secret());
                     if (!isAllowed()) {
                         revoke.run();
                     }

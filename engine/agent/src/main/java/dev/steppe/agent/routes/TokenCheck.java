@@ -1,6 +1,5 @@
 package dev.steppe.agent.routes;
 
-import dev.steppe.access.RightsCache;
 import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.HttpServer.Exchange;
@@ -8,14 +7,10 @@ import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Caller;
 import dev.steppe.agent.routing.Route;
-import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
-import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RemoteRights;
-import dev.steppe.keyvalue.AclTables;
+import dev.steppe.agent.state.StatePoller;
 import dev.steppe.model.acl.Rights;
-import dev.steppe.model.acl.Secrets;
-import dev.steppe.state.StateView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,30 +23,25 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the rights of requests: a server in its state, a client with the help of its servers. Any thread. */
 final class TokenCheck implements Caller.Resolver {
-    private final AclConfig config;
-    private final LongSupplier wallClock;
     private final ScheduledExecutorService executor;
-    private final SecretHashes hashes = new SecretHashes();
 
-    /** By region, for those with a server in this process. Look-up only. */
-    private final Map<String, RightsCache> caches = new HashMap<>();
+    /** By region; empty if the agent has turned ACLs off. Look-up only. */
+    private final Map<String, TokenResolver> resolvers = new HashMap<>();
 
-    /** The same for regions of which only a client runs here. */
-    private final Map<String, ClientTokens> clients = new HashMap<>();
-
-    /** {@code executor} runs the checks that recur. */
-    TokenCheck(
-            AclConfig config, List<RegionAccess> accesses, LongSupplier wallClock, ScheduledExecutorService executor) {
-        this.config = config;
-        this.wallClock = wallClock;
+    /** {@code executor} runs the checks that recur, one at a time. */
+    TokenCheck(AclConfig config, List<Region> regions, LongSupplier wallClock, ScheduledExecutorService executor) {
         this.executor = executor;
-        for (RegionAccess access : accesses) {
-            RemoteRights remote = access.remoteRights();
+        if (config.mode() == AclConfig.Mode.OFF) {
+            return;
+        }
+        ReplicationWaits waits = new ReplicationWaits(new StatePoller(executor));
+        for (Region region : regions) {
+            RemoteRights remote = region.access().remoteRights();
             if (remote == null) {
-                caches.put(access.region(), new RightsCache());
-            } else if (config.mode() != AclConfig.Mode.OFF) {
+                resolvers.put(region.name(), new ServerTokens(region, config, wallClock, waits));
+            } else {
                 ClientTokens client = new ClientTokens(config, remote, wallClock);
-                clients.put(access.region(), client);
+                resolvers.put(region.name(), client);
                 ScheduledFuture<?> unused =
                         executor.scheduleWithFixedDelay(client::probe, 0, ClientTokens.PROBE_SECONDS, TimeUnit.SECONDS);
             }
@@ -60,37 +50,8 @@ final class TokenCheck implements Caller.Resolver {
 
     @Override
     public Rights rights(Region region, String secret) {
-        RightsCache cache = caches.get(region.name());
-        if (cache == null) {
-            ClientTokens client = clients.get(region.name());
-            return client == null ? Rights.DISABLED : client.rights(secret);
-        }
-        StateView view = region.access().view();
-        boolean hasAcls =
-                AclTables.marker(view) != null || region.access().authority().isAwaitedIn(view);
-        return config.isEnforced(hasAcls) ? resolve(cache, secret, view) : Rights.DISABLED;
-    }
-
-    private Rights resolve(RightsCache cache, String secret, StateView view) {
-        long nowMs = wallClock.getAsLong();
-        return secret.isEmpty()
-                ? cache.resolve(secret, view, nowMs)
-                : cache.resolveHash(hashes.of(secret), view, nowMs);
-    }
-
-    /** What the request must wait for before its rights are known; null if they are known now. */
-    @Nullable
-    CompletionStage<Void> lookUp(Route route, Region region, Request request) {
-        ClientTokens client = clients.get(region.name());
-        boolean needsRights = route.rule() != Rule.ANYONE || request.lacksCertificate();
-        return client != null && needsRights ? client.lookUp(request.secret()) : null;
-    }
-
-    /** Whether the secret may be that of a global token which is still on its way to this server. */
-    static boolean mayArrive(Region region, Caller caller) {
-        return caller.rights().status() == Rights.Status.UNKNOWN
-                && !region.access().authority().source().isEmpty()
-                && Secrets.isUuid(caller.secret());
+        TokenResolver resolver = resolvers.get(region.name());
+        return resolver == null ? Rights.DISABLED : resolver.rights(secret);
     }
 
     /** The sender of a request to {@code route}; {@link Call#authorize} decides whether it may proceed. */
@@ -100,18 +61,18 @@ final class TokenCheck implements Caller.Resolver {
         return new Caller(request.secret(), rights(region, request.secret()), route.rule(), this, isServer);
     }
 
-    /** The exchange for the response. A stream on it ends when the sender loses the right to it. */
-    Exchange guard(Route route, Call call, Exchange exchange) {
-        return route.endpoint() instanceof Route.Streaming && config.mode() != AclConfig.Mode.OFF
-                ? new StreamGuard(exchange, call, this, executor)
-                : exchange;
+    /** See {@link TokenResolver#lookUp}. */
+    @Nullable
+    CompletionStage<Void> lookUp(Route route, Call call, Request request) {
+        TokenResolver resolver = resolvers.get(call.region().name());
+        return resolver == null ? null : resolver.lookUp(route, request, call.rights());
     }
 
-    /** Keeps the rights of an open stream current. */
-    void refresh(Region region, String secret) {
-        ClientTokens client = clients.get(region.name());
-        if (client != null) {
-            client.refresh(secret);
-        }
+    /** The exchange for the response. A stream on it ends when the sender loses the right to it. */
+    Exchange guard(Route route, Call call, Exchange exchange) {
+        TokenResolver resolver = resolvers.get(call.region().name());
+        return resolver != null && route.endpoint() instanceof Route.Streaming
+                ? new StreamGuard(exchange, call, resolver, executor)
+                : exchange;
     }
 }

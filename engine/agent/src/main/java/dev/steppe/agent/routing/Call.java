@@ -72,8 +72,13 @@ public record Call(
     /** Refuses the request for lack of rights unless {@code isAllowed}. */
     public static void require(boolean isAllowed) {
         if (!isAllowed) {
-            throw new RequestRefused(FORBIDDEN, "Permission denied");
+            throw denied();
         }
+    }
+
+    /** The refusal of a request for lack of rights. */
+    public static RequestRefused denied() {
+        return new RequestRefused(FORBIDDEN, "Permission denied");
     }
 
     /** Selects the namespaces that the query names and in which the sender has the capability. For one thread. */

@@ -19,8 +19,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responses requests that read the state of a region: at once or after a change, from a response to an equal request if
- * it still holds. Any thread.
+ * Responds to requests that read the state of a region: at once or after a change, from a response to an equal request
+ * if it still holds. Any thread.
  */
 public final class ReadDispatcher {
     private final BiConsumer<List<Exchange>, Runnable> workers;
@@ -55,13 +55,13 @@ public final class ReadDispatcher {
         return region.access().status().leaderId() >= 0;
     }
 
-    /** Responses reads that were held; most of them are equal, so one worker computes them all. */
+    /** Responds to reads that were held; most of them are equal, so one worker computes them all. */
     public void wake(List<BlockingQuery> reads) {
         workers.accept(
                 reads.stream().map(BlockingQuery::exchange).toList(), () -> reads.forEach(BlockingQuery::response));
     }
 
-    /** Responses {@code request}, or holds it until what it reads has changed. */
+    /** Responds to {@code request}, or holds it until what it reads has changed. */
     public void respond(Route.Read read, Call call, Request request, Exchange exchange) {
         Region region = call.region();
         boolean isStale = call.query().flag("stale");

@@ -35,6 +35,10 @@ public record Route(
         Class<?> result,
         Endpoint endpoint,
         @Nullable Rule rule) {
+    /** Their method is PUT only because they have a body. */
+    private static final Set<String> READS_WITH_BODY =
+            Set.of("/v1/search", "/v1/search/fuzzy", "/v1/jobs/parse", "/v1/validate/job", "/v1/job/{job}/plan");
+
     /** A route that reads {@code parameters} of the query, and no body. */
     public Route(
             String method, String path, String summary, List<String> parameters, Class<?> result, Endpoint endpoint) {
@@ -129,6 +133,11 @@ public record Route(
         return endpoint instanceof Read own
                 ? new Route(method, path, summary, inputs, result, new Read(own.read(), tables), rule)
                 : this;
+    }
+
+    /** Whether a request may change something. The method alone does not tell. */
+    public boolean isChange() {
+        return method.equals("GET") ? endpoint instanceof Write : !READS_WITH_BODY.contains(path);
     }
 
     /** The same route for requests that {@code newRule} admits. */

@@ -21,6 +21,9 @@ public final class ReadBarrier {
     /** The term in which this server, as leader, has caught up with its predecessors. */
     private volatile long confirmedTerm = -1;
 
+    /** When the last read index that this server has reached was requested; null before the first. */
+    private volatile @Nullable Long currentAtNs;
+
     private boolean isInFlight;
     /** What the reads wait for that arrived after the request in flight was sent. */
     private @Nullable CompletableFuture<Boolean> next;
@@ -34,6 +37,12 @@ public final class ReadBarrier {
     public boolean isOpen() {
         RaftStatus status = access.status();
         return status.role() == RaftStatus.Role.LEADER && status.term() == confirmedTerm;
+    }
+
+    /** Whether the local state is known to have everything that was committed {@code ageNs} ago. */
+    public boolean wasCurrentWithin(long ageNs) {
+        Long atNs = currentAtNs;
+        return isOpen() || (atNs != null && System.nanoTime() - atNs <= ageNs);
     }
 
     /** Completes with true once the local state is recent enough, and with false if it does not get there in time. */
@@ -57,10 +66,12 @@ public final class ReadBarrier {
     private void request(CompletableFuture<Boolean> passed, boolean mayRetry) {
         RaftStatus status = access.status();
         long leaderTerm = status.role() == RaftStatus.Role.LEADER ? status.term() : -1;
+        long requestedNs = System.nanoTime();
         access.request(GatewayMessage.Read::new, response -> {
             if (response instanceof GatewayMessage.Accepted accepted) {
                 CompletableFuture<Void> unused = feed.reached(accepted.index()).thenRun(() -> {
                     confirmedTerm = leaderTerm;
+                    currentAtNs = requestedNs;
                     finish(passed, true);
                 });
             } else if (response instanceof GatewayMessage.Unknown && mayRetry) {
