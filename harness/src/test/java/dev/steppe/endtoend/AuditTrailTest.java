@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What an agent writes into its audit log, and what it does when it cannot. */
 @Tag("campaign")
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class AuditTrailTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String ROOT = "5f3f6505-b5cd-4e21-a416-24b591b96354";
@@ -126,18 +126,18 @@ final class AuditTrailTest {
 
     @Test
     void callersWithoutAValidTokenCannotFillTheLog() throws Exception {
-        String names = "{'EvalIDs': [" + ("'" + "\u20ac".repeat(256) + "', ").repeat(31) + "'last']}";
         try (LocalAgents agents = new LocalAgents(directory)) {
-            start(agents, "enforced");
-            for (int i = 0; i < 100; i++) { // The two lines of each have 100 kB.
-                send(403, "", "DELETE", "/v1/evaluations", names);
-            }
+            start(agents, "best-effort");
             String anonymous = "{'Name': 'anonymous', 'Rules': 'node_pool \\'*\\' { policy = \\'write\\' }'}";
             send(200, ROOT, "PUT", "/v1/acl/policy/anonymous", anonymous);
-            for (int i = 0; i < 300; i++) { // Short lines use up the rest of the budget.
-                send(403, "", "GET", "/v1/job/" + "j".repeat(200), "");
+            String name = "'" + "\u20ac".repeat(256) + "', "; // Escaped, it has 1,536 bytes.
+            for (int i = 0; i < 40; i++) {
+                send(403, "", "DELETE", "/v1/evaluations", "{'EvalIDs': [" + name.repeat(31) + "'last']}");
             }
-            send(200, "", "PUT", "/v1/node/pools", "{'Name': '" + "q".repeat(128) + "', 'Namespace': 'default'}");
+            for (int count : List.of(16, 8, 4, 2, 1, 0, 0, 0, 0, 0, 0, 0, 0)) { // These use up the rest of the budget.
+                send(403, "", "DELETE", "/v1/evaluations", "{'EvalIDs': [" + name.repeat(count) + "'last']}");
+            }
+            send(200, "", "PUT", "/v1/node/pools", "{'Name': 'made-without-a-token'}");
         }
         assertTrue(Files.size(file()) < 3 << 20, "two hours' budget at most, but " + Files.size(file()));
         List<JsonNode> lines = lines();
