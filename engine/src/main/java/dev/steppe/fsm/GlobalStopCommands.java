@@ -9,10 +9,16 @@ import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.rollout.VerbOutcome;
+import dev.steppe.state.StateReads;
 
 /** Applies a stop that another region has recorded ({@code engine/docs/jobs/rollouts.md#stopping-everywhere}). */
-final class GlobalStopCommands {
+public final class GlobalStopCommands {
     private GlobalStopCommands() {}
+
+    /** The highest version that was staged here, also if it never ran; -1 if there is none. A purge resets it. */
+    public static long highestVersion(StateReads state, JobKey job) {
+        return EntryTx.nextVersion(state, job) - 1;
+    }
 
     /**
      * {@code SUPERSEDED} if the job runs in a later version. {@code REFUSED} while a later version is only staged: it

@@ -491,7 +491,7 @@ public final class FederationState {
             return;
         }
         if (request.intentId == GlobalStops.INTENT_ID) {
-            stops.answered(request, response, nowMs, output);
+            stops.answered(request, response, newest(), nowMs, output);
             return;
         }
         if (request.isRegistration) {
@@ -560,7 +560,7 @@ public final class FederationState {
     public void onTime(long nowMs, FederationOutput output) {
         for (Pending request : requests.expire(nowMs, output)) {
             if (request.intentId == GlobalStops.INTENT_ID) {
-                stops.answered(request, null, nowMs, output);
+                stops.answered(request, null, newest(), nowMs, output);
             } else {
                 unknown(request, output);
             }

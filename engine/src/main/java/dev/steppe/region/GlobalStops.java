@@ -6,6 +6,7 @@ import dev.steppe.command.Command.StopGlobally;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.deadline.DeadlineQueue;
+import dev.steppe.fsm.GlobalStopCommands;
 import dev.steppe.keyvalue.KeyValueTable.Row;
 import dev.steppe.keyvalue.StopIntent;
 import dev.steppe.model.config.ApplyRule;
@@ -100,14 +101,12 @@ final class GlobalStops {
 
     /** The stop covers every version that is known here, also if the clock of its submission was ahead. */
     private StopGlobally commandFor(DeregisterJob stop, long timeMs, StateView view) {
-        long version = -1;
+        long version = GlobalStopCommands.highestVersion(view, stop.job());
         long latestMs = timeMs;
         for (JobVersion known : view.jobVersions(stop.job())) {
-            version = Math.max(version, known.version());
             latestMs = Math.max(latestMs, known.submitTimeMs());
         }
         for (StagedSpec staged = view.staged(stop.job()); staged != null; staged = staged.covered()) {
-            version = Math.max(version, staged.version());
             latestMs = Math.max(latestMs, staged.submitTimeMs());
         }
         return new StopGlobally(stop, version < 0 ? StopGlobally.ANY_VERSION : version, latestMs, directory.own());
@@ -157,14 +156,14 @@ final class GlobalStops {
         }
     }
 
-    /** The response to a request of this class; null if it timed out. */
-    void answered(Pending request, @Nullable Response response, long nowMs, FederationOutput output) {
+    /** The response to a request of this class; null if it timed out. {@code view} is the newest of this region. */
+    void answered(Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
         Attempt attempt = attemptsAt(request.region).remove(request.request.id().sequence());
         if (attempt == null) {
             return;
         }
         if (response instanceof ViewResponse seen) {
-            onView(attempt, seen.view(), nowMs, output);
+            onView(attempt, covering(attempt.intent.command(), seen.view(), view), seen.view(), nowMs, output);
         } else if (response instanceof Denied && request.request instanceof ViewRequest) {
             // Only a region at our level denies, and it confirms a stop that leaves it nothing to do.
             request(attempt, attempt.intent.command(), nowMs, output);
@@ -177,8 +176,18 @@ final class GlobalStops {
         }
     }
 
-    private void onView(Attempt attempt, RegionView view, long nowMs, FederationOutput output) {
-        StopGlobally command = attempt.intent.command();
+    /**
+     * A later version that lists this region is staged here before it runs anywhere. So a number that this region has
+     * not reached is from before a purge or a restore, and must not spare its version.
+     */
+    private static StopGlobally covering(StopGlobally command, RegionView other, StateView own) {
+        long knownVersion = Math.max(command.version(), GlobalStopCommands.highestVersion(own, other.job()));
+        return other.version() > knownVersion
+                ? new StopGlobally(command.stop(), other.version(), command.timeMs(), command.fromRegion())
+                : command;
+    }
+
+    private void onView(Attempt attempt, StopGlobally command, RegionView view, long nowMs, FederationOutput output) {
         boolean isRunning = view.stagedVersion() >= 0 || (!view.regions().isEmpty() && !view.stopped());
         if (!isRunning && (view.regions().isEmpty() || !command.stop().purge())) {
             finish(attempt, nowMs, output);

@@ -109,6 +109,49 @@ final class GlobalStopTest {
     }
 
     @Test
+    void stopsAVersionThatFailedElsewhereBeforeItsTurnHere() {
+        rollOut("a", "v0", ALL);
+        world.region("a").worker.broken.add("v1");
+        world.submit("a", WorldJobs.app("v1", ALL, 1, OnFailure.DEFAULT, false));
+        world.settle();
+        assertEquals(List.of("v1", "v0", "v0"), states());
+
+        world.stopEverywhere("b", false, 0);
+        awaitPending("b");
+        assertEquals(List.of("stopped", "stopped", "stopped"), states());
+    }
+
+    @Test
+    void aRepeatedStopStillCoversTheVersionThatTheFirstCancelled() {
+        rollOut("a", "v0", ALL);
+        world.region("a").worker.isOnHold = true;
+        start("a", "v1", ALL);
+        world.runUntil("running", () -> states().get(0).equals("v1"));
+        world.cutOff.add("a");
+        world.stopEverywhere("b", false, 0);
+        world.stopEverywhere("b", false, 0);
+
+        world.cutOff.clear();
+        awaitPending("b");
+        assertEquals("stopped", states().get(0));
+    }
+
+    @Test
+    void stopsAVersionFromBeforeAPurgeAlthoughItsNumberIsHigher() {
+        rollOut("a", "v0", ALL);
+        rollOut("a", "v1", ALL);
+        world.cutOff.add("c");
+        world.stopEverywhere("a", true, 0);
+        awaitPending("a", "c");
+        rollOut("a", "again", List.of("a", "b"));
+        world.stopEverywhere("a", false, 0);
+
+        world.cutOff.clear();
+        awaitPending("a");
+        assertEquals(List.of("stopped", "stopped", "stopped"), states());
+    }
+
+    @Test
     void sparesALaterVersionThatItsRegionHasNotSeen() {
         rollOut("a", "v0", ALL);
         rollOut("a", "v1", ALL);
