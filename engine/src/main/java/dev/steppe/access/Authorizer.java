@@ -13,6 +13,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,18 @@ import org.jspecify.annotations.Nullable;
 public final class Authorizer {
     /** The clients that were logged for using a node without an owner. */
     private final Set<Long> warnedClientIds = new HashSet<>(); // look-up only, never iterated
+
+    private final Predicate<StateView> areAclsEnforced;
+
+    /** For a server that enforces ACLs once its region has any. */
+    public Authorizer() {
+        this(view -> AclTables.marker(view) != null);
+    }
+
+    /** For a server that enforces ACLs in the given states. */
+    public Authorizer(Predicate<StateView> areAclsEnforced) {
+        this.areAclsEnforced = areAclsEnforced;
+    }
 
     /** Why {@code principal} may not send {@code request}; null if it may. */
     public @Nullable Refusal authorize(Principal principal, Ask request, StateView view) {
@@ -67,9 +80,9 @@ public final class Authorizer {
                 : forbidden(principal, command);
     }
 
-    private static boolean isUnrestricted(Principal principal, Role role, StateView view) {
+    private boolean isUnrestricted(Principal principal, Role role, StateView view) {
         return isUnrestricted(principal, role)
-                && (principal.kind() != Principal.Kind.CLIENT || role == Role.NODE || AclTables.marker(view) == null);
+                && (principal.kind() != Principal.Kind.CLIENT || role == Role.NODE || !areAclsEnforced.test(view));
     }
 
     /** Whether {@code principal} may do everything that is listed for {@code role}, whichever nodes it concerns. */

@@ -19,16 +19,16 @@ public final class RightsTransfer {
     /**
      * The rows from which the rights follow; the sources of policies are left out.
      *
-     * @param areAclsAwaited whether the region has yet to copy the authoritative region, and counts as having ACLs
+     * @param hasAcls also true for a region that has yet to copy the authoritative region
      */
-    public static TokenRights respond(ReadRights request, StateView view, boolean areAclsAwaited) {
+    public static TokenRights respond(ReadRights request, StateView view, boolean hasAcls) {
         Rights rights = request.secretHash().isEmpty()
                 ? AclTables.anonymousRights(view)
                 : AclTables.rightsOfHash(view, request.secretHash());
         AclToken token = rights.token();
         return new TokenRights(
                 request.requestId(),
-                areAclsAwaited || AclTables.marker(view) != null,
+                hasAcls,
                 token == null ? Opaque.NONE : AclTables.TOKENS.values().encode(token),
                 AclTables.existing(AclTables.POLICIES, view, rights.policies()).stream()
                         .map(policy -> AclTables.POLICIES

@@ -4,7 +4,6 @@ import dev.steppe.applier.ApplierConfig;
 import dev.steppe.base.Entropy;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.planner.Planner;
@@ -158,7 +157,6 @@ public final class AgentWiring implements RoleListener {
         FederationState state =
                 new FederationState(FederationState.Timing.DEFAULT, directory, plugin == null ? NO_WATCHER : "");
         state.numberTicketsAbove(environment.ticketBase());
-        state.use(new FederationState.Acls(view -> AclTables.marker(view) != null, environment.wallClock()::time));
         FederationTasks federation = new FederationTasks(region, raft, state, proposals, inbox, published);
         ApplierConfig config =
                 ApplierConfig.DEFAULT.with(scheduling.closing()).withBytesMax(scheduling.entryMaxBytes());
@@ -181,6 +179,7 @@ public final class AgentWiring implements RoleListener {
                 new RequestHandler(region, validator, proposals, federation, tasks, pending, environment.wallClock());
         LeaderAgent leader = new LeaderAgent(
                 new LeaderAgent.Parts(raft, signal, inbox, views, published, proposals, federation, tasks, handler));
+        leader.enforce(new FederationState.Acls(leader.replication()::hasAclsIn, environment.wallClock()::time));
         WatcherAgent watcher = plugin == null
                 ? null
                 : new WatcherAgent(

@@ -131,7 +131,7 @@ public final class FederationTasks {
     }
 
     /** See {@link FederationState#use}. Call before the first duty cycle. */
-    public void use(FederationState.Acls acls) {
+    void use(FederationState.Acls acls) {
         state.use(acls);
     }
 
@@ -210,6 +210,7 @@ public final class FederationTasks {
 
     /** See {@link FederationState#globalStop}. */
     Command globalStop(GatewayMessage.StopEverywhere request, String tokenHash, StateView view) {
+        followRegions();
         return state.globalStop(request.stop(), request.timeMs(), tokenHash, view);
     }
 

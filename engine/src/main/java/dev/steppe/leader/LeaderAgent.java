@@ -18,6 +18,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftServer;
+import dev.steppe.region.FederationState;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeableAgent;
@@ -57,9 +58,9 @@ public final class LeaderAgent implements WakeableAgent {
     private final SettledJobs settled = new SettledJobs();
     private final DeferredResponses deferredResponses = new DeferredResponses();
     private final NodeWatches nodeWatches = new NodeWatches();
-    private final Authorizer authorizer = new Authorizer();
     private final GroupRequests group;
     private final Autopilot autopilot;
+    private Authorizer authorizer = new Authorizer();
     private VariableRequests variables;
     private @Nullable EpochStarter epochs;
     private @Nullable NamespaceDeclaration namespaces;
@@ -128,6 +129,12 @@ public final class LeaderAgent implements WakeableAgent {
     public void neverVote(Member self) {
         relay = new ClientRelay(raft, members, new MemberRoute());
         registration = new NonVoterRegistration(raft, self, relay::send);
+    }
+
+    /** Sets when other regions need tokens, and certificates of clients own no jobs. Call it before the agent runs. */
+    public void enforce(FederationState.Acls acls) {
+        authorizer = new Authorizer(acls.areEnforced());
+        federation.use(acls);
     }
 
     /** Sets who reads variables for tasks. Call it before the agent runs. */
@@ -258,7 +265,7 @@ public final class LeaderAgent implements WakeableAgent {
             variables.watches().add(watch, onResponse, seen, raft.logTimeMs());
         } else if (request.message() instanceof GatewayMessage.ReadRights read) {
             StateView view = published.get();
-            onResponse.accept(RightsTransfer.respond(read, view, replication.isAwaitedIn(view)));
+            onResponse.accept(RightsTransfer.respond(read, view, replication.hasAclsIn(view)));
         } else if (request.message() instanceof GatewayMessage.ReadVariables read) {
             variables.handle(read, request, published.get());
         } else if (!(request.message() instanceof GatewayMessage.OfServer message)) {

@@ -4,6 +4,7 @@ import dev.steppe.base.Entropy;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.raft.api.RaftServer;
@@ -59,9 +60,11 @@ final class ReplicationTasks {
         leaderId = newLeaderId;
     }
 
-    /** See {@link Authority#isAwaitedIn}. */
-    boolean isAwaitedIn(StateView view) {
-        return wiring != null && wiring.authority().isAwaitedIn(view);
+    /** See {@link Authority#hasAclsIn}. */
+    boolean hasAclsIn(StateView view) {
+        return wiring == null
+                ? AclTables.marker(view) != null
+                : wiring.authority().hasAclsIn(view);
     }
 
     /** Why the request must go to the authoritative region; null if it need not. */

@@ -103,6 +103,9 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
     }
 
     private String denial(Rights rights, Predicate<Rights> isSufficient) {
+        if (AclTables.marker(view) == null) {
+            return "the region awaits its first copy of the authoritative region, or the bootstrap of its ACLs";
+        }
         if (tokenHash.isEmpty()) {
             return "the request has no global token; send it with one to a region that has ACLs";
         }

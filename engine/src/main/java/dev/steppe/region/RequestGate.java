@@ -11,7 +11,8 @@ import java.util.List;
 
 /**
  * Applies {@link RegionRights} to the requests of other regions. A request whose token does not suffice is held for a
- * moment before it is denied, as the token or its policy may be on its way here. Owned by {@link FederationState}.
+ * moment before it is denied, as the token, its policy or the region's first copy may be on its way here. Owned by
+ * {@link FederationState}.
  */
 final class RequestGate {
     /** Shorter than the time-out of a request, so that its sender learns the reason. */
@@ -48,7 +49,8 @@ final class RequestGate {
         if (denial.isEmpty()) {
             return true;
         }
-        if (request.tokenHash().isEmpty() || held.size() >= HELD_MAX_COUNT) {
+        boolean isHopeless = request.tokenHash().isEmpty() && AclTables.marker(view) != null;
+        if (isHopeless || held.size() >= HELD_MAX_COUNT) {
             output.addEffect(new Effect.Send(region, memberId, new Denied(request.id(), denial)));
         } else {
             held.add(new Held(region, memberId, request, nowMs + HOLD_MS));
@@ -56,9 +58,10 @@ final class RequestGate {
         return false;
     }
 
-    /** Whether requests are held, and the ACLs have changed since they were last released. */
+    /** Whether requests are held, and the ACLs have changed since they were last released or are now off. */
     boolean mayRelease(StateView view) {
-        return !held.isEmpty() && aclIndexOf(view) != checkedAclIndex;
+        return !held.isEmpty()
+                && (aclIndexOf(view) != checkedAclIndex || !acls.areEnforced().test(view));
     }
 
     private static long aclIndexOf(StateView view) {

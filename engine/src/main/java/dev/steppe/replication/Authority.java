@@ -59,11 +59,13 @@ public record Authority(String region, String source) {
         return isElsewhere() && state.follows(ApplyRule.KEEPS_ACLS);
     }
 
-    /**
-     * Whether the region has yet to learn if the federation uses ACLs, and must assume that it does. A region that runs
-     * jobs is not closed by the beginning of its upgrade.
-     */
-    public boolean isAwaitedIn(StateView view) {
+    /** Whether the region has ACLs, or has yet to learn if the federation uses them and must assume that it does. */
+    public boolean hasAclsIn(StateView view) {
+        return AclTables.marker(view) != null || isAwaitedIn(view);
+    }
+
+    /** A region that runs jobs is not closed by the beginning of its upgrade. */
+    private boolean isAwaitedIn(StateView view) {
         return isElsewhere()
                 && view.keyValue(COMPLETED_KEY) == null
                 && (view.follows(ApplyRule.KEEPS_ACLS) || view.jobCount() == 0);
@@ -96,15 +98,17 @@ public record Authority(String region, String source) {
     }
 
     /**
-     * The writes that delete a token in this region. A copy is revoked: it never comes back, and the authoritative
-     * region deletes it too, unless {@code revokerId} is no management token there.
+     * The writes that delete a token in this region. A global token is revoked, even if it is no copy yet: it never
+     * comes back, and the authoritative region deletes it too, unless {@code revokerId} is no management token there.
      *
      * @param revokerId the accessor of the token that requests the deletion; empty for an embedder with all rights
      */
     public List<Write> tokenDeletion(StateReads state, String accessorId, String revokerId) {
         ObjectKey key = ObjectKey.ofToken(accessorId);
         Write deletion = AclTables.TOKENS.delete(accessorId, Command.ANY_INDEX);
-        if (!isFollowedIn(state) || !key.isCopyIn(state)) {
+        boolean isGlobal = key.isCopyIn(state)
+                || !ReplicatedKind.TOKEN.read(state, region, accessorId).isEmpty();
+        if (!isFollowedIn(state) || !isGlobal) {
             return List.of(deletion);
         }
         return List.of(

@@ -6,7 +6,6 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.leader.AgentWiring;
-import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.GuardedWatch;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.model.config.ReservationConfig;
@@ -143,7 +142,7 @@ final class ServerWiring {
                         ticketBase,
                         world.entropy().get()));
         LeaderAgent leader = wired.leader();
-        connectToWorld(leader, wired.federation());
+        connectToWorld(leader);
         ExternalLinks forward = forward(raft, leader);
         wired.connect(forward);
         if (forward != null) {
@@ -224,7 +223,7 @@ final class ServerWiring {
         return new RegionDirectory(config.region(), config.raft().memberId(), servers);
     }
 
-    private void connectToWorld(LeaderAgent leader, FederationTasks federation) {
+    private void connectToWorld(LeaderAgent leader) {
         leader.connect(world.variables());
         ReservationConfig reservation = config.work().reservation();
         if (reservation != null) {
@@ -235,7 +234,7 @@ final class ServerWiring {
         }
         if (world.acls() != ServerWorld.AclEnforcement.AS_REGION) {
             boolean areEnforced = world.acls() == ServerWorld.AclEnforcement.ALWAYS;
-            federation.use(new FederationState.Acls(view -> areEnforced, world.wallClock()::time));
+            leader.enforce(new FederationState.Acls(view -> areEnforced, world.wallClock()::time));
         }
         leader.beginEpochs(world.wallClock(), world.entropy().get());
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param variables reads variables for the tasks of clients
  * @param declaresNamespaces whether this server makes its region refuse jobs in namespaces that nobody created; the
  *     region then does so for good
- * @param acls when the requests of other regions need tokens
+ * @param acls when other regions need tokens, and certificates of clients own no jobs
  */
 @Api
 public record ServerWorld(
@@ -47,9 +47,9 @@ public record ServerWorld(
         VariableReader variables,
         boolean declaresNamespaces,
         AclEnforcement acls) {
-    /** When a server checks the tokens in the requests of other regions. */
+    /** When a server enforces ACLs on its links. */
     public enum AclEnforcement {
-        /** Once its region has ACLs. */
+        /** Once its region has ACLs, and until it has first copied an authoritative region. */
         AS_REGION,
         /** Also before that, when no token is valid. */
         ALWAYS,

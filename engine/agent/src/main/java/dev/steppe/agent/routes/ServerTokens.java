@@ -10,7 +10,6 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.state.ReadBarrier;
 import dev.steppe.agent.state.Region;
-import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.state.StateView;
@@ -45,9 +44,7 @@ final class ServerTokens implements TokenResolver {
     @Override
     public Rights rights(String secret) {
         StateView view = region.access().view();
-        boolean hasAcls =
-                AclTables.marker(view) != null || region.access().authority().isAwaitedIn(view);
-        if (!config.isEnforced(hasAcls)) {
+        if (!config.isEnforced(region.access().authority().hasAclsIn(view))) {
             return Rights.DISABLED;
         }
         long nowMs = wallClock.getAsLong();
