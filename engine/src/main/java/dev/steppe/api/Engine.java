@@ -81,7 +81,8 @@ public interface Engine extends AutoCloseable {
      * This engine with the rights of a token, for code that is trusted less; the engine that {@link #open} returns has
      * all rights. The token is checked at each call, and needs the capabilities of the same request over HTTP
      * ({@code engine/docs/operate/access.md}). A forbidden change is {@code Refused}; a forbidden read throws
-     * {@link SecurityException}, or completes its future with one.
+     * {@link SecurityException}, or completes its future with one. A change waits two seconds for a token that may
+     * still come from the authoritative region.
      *
      * <p>Speaking for nodes, {@link #view}, {@link #queue}, {@link #metrics}, {@link #collect} and the methods for
      * members need a management token. {@link #watch} and {@link #doWork} are always forbidden, and {@link #close} does

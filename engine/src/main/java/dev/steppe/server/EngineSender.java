@@ -84,18 +84,23 @@ final class EngineSender {
 
     /** Whether the request is allowed in the newest view of this server. */
     boolean allows(LongFunction<Ask> request) {
-        return !hasToken() || allows(request, server.view());
+        return !hasToken() || refusal(request, server.view()) == null;
     }
 
-    private boolean allows(LongFunction<Ask> request, StateView view) {
-        return new Authorizer().authorize(Principal.token(rights(view)), request.apply(0), view) == null;
+    private @Nullable Refusal refusal(LongFunction<Ask> request, StateView view) {
+        return new Authorizer().authorize(Principal.token(rights(view)), request.apply(0), view);
     }
 
     /** A token is checked against all that was committed before the call, so a deleted token changes nothing more. */
     CompletableFuture<EngineAnswer> send(LongFunction<Ask> request) {
-        return hasToken()
-                ? leader.onceCurrent(view -> allows(request, view) ? leader.send(withToken(request, view)) : denied())
-                : leader.send(request);
+        return hasToken() ? onceCurrent(view -> sendIfAllowed(request, view)) : leader.send(request);
+    }
+
+    private CompletableFuture<EngineAnswer> sendIfAllowed(LongFunction<Ask> request, StateView view) {
+        Refusal refusal = refusal(request, view);
+        return refusal == null
+                ? leader.send(withToken(request, view))
+                : CompletableFuture.completedFuture(new EngineAnswer.Refused(refusal.message()));
     }
 
     /** Other regions check the token as well. */
@@ -111,7 +116,18 @@ final class EngineSender {
     /** For a request that depends on the state, whose refusals must not show that state to others. */
     CompletableFuture<EngineAnswer> onceCurrentIf(
             Predicate<Rights> isSufficient, Function<StateView, CompletableFuture<EngineAnswer>> request) {
-        return leader.onceCurrent(view -> isSufficient.test(rights(view)) ? request.apply(view) : denied());
+        return onceCurrent(view -> isSufficient.test(rights(view)) ? request.apply(view) : denied());
+    }
+
+    /** An unknown token is waited for briefly, as it may be on its way from the authoritative region. */
+    private CompletableFuture<EngineAnswer> onceCurrent(Function<StateView, CompletableFuture<EngineAnswer>> request) {
+        return leader.onceCurrent(view -> server.authority().isElsewhere() && !knowsToken(view)
+                ? leader.soon(this::knowsToken).thenCompose(request)
+                : request.apply(view));
+    }
+
+    private boolean knowsToken(StateView view) {
+        return rights(view).status() != Rights.Status.UNKNOWN;
     }
 
     static CompletableFuture<EngineAnswer> denied() {

@@ -3,6 +3,7 @@ package dev.steppe.server;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.PendingStop;
 import dev.steppe.command.Command;
+import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.StopIntent;
 import dev.steppe.model.acl.Capability;
@@ -23,7 +24,7 @@ final class EngineStops {
     static CompletableFuture<EngineAnswer> request(EngineSender sender, JobKey job, boolean purge, long timeMs) {
         Command.DeregisterJob stop = new Command.DeregisterJob(job, purge, 0, false);
         return sender.onceCurrentIf(
-                rights -> true,
+                rights -> rights.allows(TokenRules.capabilityOf(stop), job.namespace()),
                 view -> view.follows(ApplyRule.STOPS_GLOBALLY)
                         ? sender.send(requestId -> new GatewayMessage.StopEverywhere(requestId, stop, timeMs))
                         : CompletableFuture.completedFuture(new EngineAnswer.Refused(

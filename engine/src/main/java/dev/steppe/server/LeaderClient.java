@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -28,6 +29,7 @@ final class LeaderClient {
 
     private static final String BUSY = "the engine is busy: try again later";
     private static final Executor LATER = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    private static final int POLLS_MAX_COUNT = 40;
 
     private final RegionServer server;
     private final OpenRequests requests;
@@ -139,6 +141,22 @@ final class LeaderClient {
     /** Sends a request that depends on the state. */
     CompletableFuture<EngineAnswer> onceCurrent(Function<StateView, CompletableFuture<EngineAnswer>> request) {
         return current().thenCompose(request).exceptionally(fault -> busyOrEnded());
+    }
+
+    /** The first view that passes the test, or the newest one after two seconds. Only for an engine of a cluster. */
+    CompletableFuture<StateView> soon(Predicate<StateView> test) {
+        CompletableFuture<StateView> future = new CompletableFuture<>();
+        poll(test, POLLS_MAX_COUNT, future);
+        return future;
+    }
+
+    private void poll(Predicate<StateView> test, int leftCount, CompletableFuture<StateView> future) {
+        StateView view = server.view();
+        if (leftCount == 0 || test.test(view)) {
+            complete(future, () -> view);
+        } else {
+            LATER.execute(() -> poll(test, leftCount - 1, future));
+        }
     }
 
     /** The result of the first view in which every present evaluation of the job is finished. */

@@ -154,7 +154,9 @@ final class TokenEngineTest {
     void aJobOfSeveralRegionsNeedsAGlobalToken() {
         Engine local = engine.withToken(
                 issue(AclToken.Spec.management("local"), Duration.ZERO).secret());
-        assertEquals(DENIED, drive(local.submit(ServerFixture.twoRegionJob(JOB.key()))));
+        assertEquals(
+                new EngineAnswer.Refused("Permission denied: a job of several regions needs a global token"),
+                drive(local.submit(ServerFixture.twoRegionJob(JOB.key()))));
     }
 
     @Test
