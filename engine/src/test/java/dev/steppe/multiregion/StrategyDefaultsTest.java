@@ -78,6 +78,7 @@ final class StrategyDefaultsTest {
             on_stall     | wait       | is "wait"; write one of default, hold, fail
             bake         | 30         | is "30"; write a duration such as 0s, 30m or 1h30m
             bake         | 5ms        | is "5ms"; write a duration such as 0s, 30m or 1h30m
+            bake         | 24001h     | is "24001h"; write at most 24000h
             max_parallel | 4000000000 | is "4000000000"; write a number of regions, or 0 for all
             stall        | fail       | is no field of the strategy; there are max_parallel, on_failure, on_stall, \
             on_unreachable, bake, approval, commit

@@ -4,6 +4,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.model.job.RolloutStrategy.Approval;
 import dev.steppe.model.job.RolloutStrategy.Commit;
 import dev.steppe.model.job.RolloutStrategy.Waiting;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -176,6 +177,10 @@ public final class StrategyFields {
         }
         if (at == 0 || at < text.length()) {
             throw wrong(name, "a duration such as 0s, 30m or 1h30m");
+        }
+        if (seconds * 1_000 > JobRules.TIME_MAX_MS) {
+            throw wrong(
+                    name, "at most " + Duration.ofMillis(JobRules.TIME_MAX_MS).toHours() + "h");
         }
         return seconds * 1_000;
     }
