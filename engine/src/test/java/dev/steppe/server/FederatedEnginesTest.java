@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Regions of embedded engines on loopback. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class FederatedEnginesTest {
-    private static final JobKey SHOP = new JobKey("default", "shop");
+    static final JobKey SHOP = new JobKey("default", "shop");
 
     private final List<Engine> engines = new ArrayList<>();
 
@@ -73,7 +73,7 @@ final class FederatedEnginesTest {
                 config(region, only, Cluster.member(only.id(), List.of(only))).withFederation(federation));
     }
 
-    private static Job jobIn(String... regions) {
+    static Job jobIn(String... regions) {
         return ServerFixture.job(SHOP, 2)
                 .withMultiregion(new Multiregion(
                         1,
@@ -120,13 +120,13 @@ final class FederatedEnginesTest {
         });
     }
 
-    private static void assertRefused(String part, CompletableFuture<EngineAnswer> response) {
+    static void assertRefused(String part, CompletableFuture<EngineAnswer> response) {
         String message =
                 assertInstanceOf(EngineAnswer.Refused.class, response.join()).toString();
         assertTrue(message.contains(part), message);
     }
 
-    private static void awaitAccepted(Callable<CompletableFuture<EngineAnswer>> request) {
+    static void awaitAccepted(Callable<CompletableFuture<EngineAnswer>> request) {
         Eventually.value(() -> request.call().join(), EngineAnswer.Accepted.class::isInstance);
     }
 
