@@ -40,6 +40,7 @@ public final class RegionMessageCodec {
     private static final int HINT = 6;
     private static final int SEEN_WITH_LEVEL = 7;
     private static final int ANSWERED_WITH_LEVEL = 8;
+    // Kind 9 belongs to DirectoryMessageCodec.
     private static final int PULL = 12;
     private static final int PULLED = 13;
     private static final int LOOK_WITH_TOKEN = 20;

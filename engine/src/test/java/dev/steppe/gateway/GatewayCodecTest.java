@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.steppe.codec.AnyRecords;
 import dev.steppe.codec.MalformedBytes;
+import dev.steppe.command.Command;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -178,6 +179,18 @@ final class GatewayCodecTest {
             byte[] bytes = bytes(message);
             assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
         }
+    }
+
+    @Example
+    void keepsTheFormOfAGlobalStopAndItsToken() throws MalformedBytes {
+        var stop = new GatewayMessage.StopEverywhere(7, new Command.DeregisterJob(JobKey.of("app"), true, 0, false), 4);
+        GatewayMessage withToken = new GatewayMessage.WithToken("h", stop);
+        String command = "1c000000" + "000016000200000010000000" + "400e64656661756c7406617070010000";
+        String stopHex = "50" + "0700000000000000" + "0400000000000000" + command;
+        assertEquals("01" + stopHex, hex(stop));
+        assertEquals("0151" + "0700000000000000" + "0268" + stopHex, hex(withToken));
+        byte[] bytes = bytes(withToken);
+        assertEquals(withToken, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
     }
 
     @Example

@@ -27,6 +27,7 @@ import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.RegionMessage.RequestId;
 import dev.steppe.region.spi.RegionView;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -90,6 +91,30 @@ final class RegionMessageCodecTest {
     void readsNoLevelBelowZero() {
         readsNoBytesInTwoWays(-61_232);
         readsNoBytesInTwoWays(-50_874);
+    }
+
+    /** Other builds read these bytes. */
+    @Test
+    void keepsTheFormOfMessagesAboutTokensAndReplication() throws MalformedBytes {
+        String id = "0700000000000000" + "2a00000000000000";
+        String app = "0e64656661756c74" + "06617070";
+        Command stop = new Command.StopGlobally(new Command.DeregisterJob(APP, true, 0, false), 3, 4, "a");
+        assertGolden("0014" + id + app + "0272" + "0268", new RegionMessage.ViewRequest(ID, APP, "r", "h"));
+        String command = "20000000" + "000016000200000014000000" + "64" + app + "010000" + "0608" + "0261";
+        assertGolden("0015" + id + command + "0268", new RegionMessage.CommandRequest(ID, stop, "h"));
+        assertGolden("0016" + id + "046e6f", new RegionMessage.Denied(ID, "no"));
+        assertGolden(
+                "000c" + id + "0100000000000000" + "026b" + "0200000000000000" + "02" + "0261" + "0262",
+                new RegionMessage.Pull(ID, 1, "k", 2, List.of(new RegionMessage.Revocation("a", "b"))));
+        assertGolden(
+                "000d" + id + "0272" + "0268" + "01" + "02" + "0300000000000000" + "026b" + "0276",
+                new RegionMessage.Pulled(ID, "r", "h", true, List.of(new RegionMessage.Change(3, "k", "v"))));
+    }
+
+    private void assertGolden(String hex, RegionMessage message) throws MalformedBytes {
+        assertEquals(hex, HexFormat.of().formatHex(bytes(message)));
+        byte[] bytes = HexFormat.of().parseHex(hex);
+        assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
     }
 
     @Test
