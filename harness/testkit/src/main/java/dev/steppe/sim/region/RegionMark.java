@@ -43,6 +43,10 @@ enum RegionMark {
     VERSION_WITHDRAWN,
     /** A region left a rollout because the job was stopped there. */
     REGION_DETACHED,
+    /** A region stopped the job for another one. */
+    STOP_DELIVERED,
+    /** A stop arrived after a later version. */
+    STOP_OVERTAKEN,
     /** A region returned to an earlier version. */
     REGION_REVERTED,
     /** A region was paused while it was pending. */

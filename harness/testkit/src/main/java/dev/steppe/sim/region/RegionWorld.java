@@ -257,6 +257,9 @@ final class RegionWorld {
 
     private static String what(RegionMessage message) {
         if (message instanceof RegionMessage.CommandRequest request) {
+            if (request.command() instanceof Command.StopGlobally) {
+                return "request STOP";
+            }
             return request.command() instanceof Command.MoveRollout move ? "request " + move.verb() : "request STAGE";
         }
         return message.getClass().getSimpleName();

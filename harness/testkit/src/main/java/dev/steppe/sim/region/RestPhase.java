@@ -23,6 +23,9 @@ final class RestPhase {
     /** Longer than a new leader waits for the first heartbeat of a node. */
     private static final long AGREEMENT_MAX_MS = 120_000;
 
+    /** Several attempts to deliver a stop. */
+    private static final long STOP_MAX_MS = 20_000;
+
     private static final long SUBMIT_EVERY_MS = 15_000;
     /** A submission takes less than this. */
     private static final long UNCHANGED_MS = 2_000;
@@ -63,10 +66,18 @@ final class RestPhase {
         world.run(SUBMISSION_MAX_MS, () -> false);
         boolean isAtRest = world.run(REST_MAX_MS, () -> living.stream().allMatch(this::isAtRest));
         check(isAtRest, "L2", living, "did not come to rest", this::isAtRest);
+        awaitStops(living);
         awaitAgreement(living);
         if (!living.isEmpty()) {
             rollOut(living);
             awaitAgreement(living);
+        }
+    }
+
+    private void awaitStops(List<SimRegion> living) {
+        StopChecker stops = world.checker().stops();
+        if (!world.run(STOP_MAX_MS, () -> stops.omission(living).isEmpty())) {
+            throw new InvariantViolated("L9", stops.omission(living));
         }
     }
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the invariants of rollouts over all regions after each entry. {@link EntryChecker} checks the rules that
- * concern one entry, and {@link RestPhase} the rules that hold once faults have ended. A violation names its rule, S
- * for safety and L for liveness:
+ * concern one entry, {@link StopChecker} those of stops in all regions, and {@link RestPhase} the rules that hold once
+ * faults have ended. A violation names its rule, S for safety and L for liveness:
  *
  * <ul>
  *   <li>S1: At most {@code max_parallel} regions are running or paused.
@@ -39,25 +39,34 @@ import org.jspecify.annotations.Nullable;
  *   <li>S14: Only a region itself writes its status, or requests PREPARE and COMMIT for it.
  *   <li>S15: The same log produces the same state on every server.
  *   <li>S16: Whatever happens to other regions, a healthy allocation of the current version is not stopped.
+ *   <li>S17: A stop from another region spares every version that was submitted after it.
  *   <li>L1: Once all faults have ended, a version that works succeeds in every region.
  *   <li>L2: Every rollout ends, or reaches a status that only an operator can change. A region does not wait if the
  *       policy fails it with another region.
  *   <li>L3: No slot stays empty for longer than a tick while a region awaits its turn.
  *   <li>L7: A region that is no longer listed stops the job once the others run the new version.
  *   <li>L8: No region keeps planning while each of its plans is rejected.
+ *   <li>L9: A recorded stop is confirmed by every region, and none goes on running a version that was accepted before.
  * </ul>
  *
  * <p>No check of its own has the rule that no decision compares clocks of two regions: the clocks here are hours apart
- * and run at different speeds, so that such a decision breaks other rules.
+ * and run at different speeds, so that such a decision breaks other rules. Only the times of submissions and stops come
+ * from one wall clock.
  */
 final class RolloutChecker {
     private final RegionWorld world;
     private final EntryChecker entries;
+    private final StopChecker stops;
     private final TreeMap<String, RolloutHistory> rollouts = new TreeMap<>();
 
     RolloutChecker(RegionWorld world) {
         this.world = world;
         entries = new EntryChecker(this);
+        stops = new StopChecker(world);
+    }
+
+    StopChecker stops() {
+        return stops;
     }
 
     Collection<RolloutHistory> rollouts() {
@@ -100,6 +109,7 @@ final class RolloutChecker {
             }
         }
         entries.check(region, command, before, after);
+        stops.check(region, command, before, after);
     }
 
     private static String line(Deployment now) {

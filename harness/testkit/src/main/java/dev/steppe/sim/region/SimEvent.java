@@ -20,6 +20,7 @@ enum SimEvent {
     PAUSE,
     RESUME,
     STOP,
+    /** Records a stop in this region, which delivers it to the others. */
     STOP_EVERYWHERE,
     EVALUATE,
     DRAIN_NODE,

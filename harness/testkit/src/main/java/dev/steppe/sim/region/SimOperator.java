@@ -37,8 +37,12 @@ final class SimOperator {
     void submit(SimRegion region, String release, List<String> regions) {
         Job job = SimJobs.app(release, world.setting(), regions);
         world.tell(region.name(), "is given release " + release + " for " + String.join(", ", regions));
-        region.request(new GatewayMessage.Submit(0, job, Command.ANY_INDEX, 0), true, response -> {
+        long submitTimeMs = world.nowMs();
+        region.request(new GatewayMessage.Submit(0, job, Command.ANY_INDEX, submitTimeMs), true, response -> {
             boolean isAccepted = response instanceof Accepted;
+            if (isAccepted) {
+                world.checker().stops().submitted(submitTimeMs);
+            }
             world.met(isAccepted ? RegionMark.SUBMISSION_ACCEPTED : RegionMark.SUBMISSION_REFUSED);
             world.tell(region.name(), "release " + release + ": " + response);
         });
@@ -67,8 +71,7 @@ final class SimOperator {
             case PAUSE -> pause(region, true);
             case RESUME -> pause(region, false);
             case STOP -> propose(region, new Command.StopJob(SimJobs.APP));
-            case STOP_EVERYWHERE ->
-                world.regions().forEach(simRegion -> propose(simRegion, new Command.StopJob(SimJobs.APP)));
+            case STOP_EVERYWHERE -> stopEverywhere(region);
             case EVALUATE -> propose(region, new Command.EvaluateJob(SimJobs.APP, true));
             case DRAIN_NODE ->
                 propose(region, new Command.DrainNodes(List.of(region.nodeIds().get(0)), DrainSpec.withoutDeadline()));
@@ -121,6 +124,20 @@ final class SimOperator {
                 });
             case UPDATE_JOB -> submitLocal(node.region(), world.course().draw("updated job", LocalJobs.COUNT));
         }
+    }
+
+    private void stopEverywhere(SimRegion region) {
+        long timeMs = world.nowMs();
+        Command.DeregisterJob stop = new Command.DeregisterJob(SimJobs.APP, false, 0, false);
+        region.request(new GatewayMessage.StopEverywhere(0, stop, timeMs), false, response -> {
+            if (response instanceof Accepted) {
+                world.checker().stops().recorded(region, timeMs);
+                // The new release races with the delivery of the stop.
+                if (world.course().draw("submission after a stop", 2) == 1) {
+                    submit(region, world.setting().regions());
+                }
+            }
+        });
     }
 
     private void submitWithout(SimRegion left) {
