@@ -178,7 +178,7 @@ final class GlobalStops {
 
     /**
      * A later version that lists this region is staged here before it runs anywhere. So a number that this region has
-     * not reached is from before a purge or a restore, and must not spare its version.
+     * not reached was lost here, as in a restore, and must not spare its version.
      */
     private static StopGlobally covering(StopGlobally command, RegionView other, StateView own) {
         long knownVersion = Math.max(command.version(), GlobalStopCommands.highestVersion(own, other.job()));

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.StopIntent;
+import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.model.rollout.StatusReason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,18 +141,25 @@ final class GlobalStopTest {
     }
 
     @Test
-    void stopsAVersionFromBeforeAPurgeAlthoughItsNumberIsHigher() {
-        rollOut("a", "v0", ALL);
-        rollOut("a", "v1", ALL);
-        world.cutOff.add("c");
-        world.stopEverywhere("a", true, 0);
-        awaitPending("a", "c");
-        rollOut("a", "again", List.of("a", "b"));
-        world.stopEverywhere("a", false, 0);
+    void stopsAVersionThatItsRegionHasLostInARestore() {
+        List<String> regions = List.of("b", "a");
+        rollOut("a", "v0", regions);
+        Job lost = WorldJobs.app("lost", regions, 1, OnFailure.DEFAULT, false);
+        long checkIndex = world.region("b").view().job(WorldJobs.APP).indexes().jobModifyIndex();
+        world.apply(
+                "b",
+                new Command.StageJob(
+                        Interpolation.copyFor(lost, lost.multiregion().regions().get(0)),
+                        1,
+                        checkIndex,
+                        new RolloutMembership("lost", "b", regions, 1, OnFailure.DEFAULT, 1, TEN_MINUTES_MS, 0),
+                        world.nowMs()));
+        world.apply("b", new Command.MoveRollout(RolloutVerb.RUN, "lost", WorldJobs.APP, 1, StatusReason.NONE, "b"));
+        assertEquals(List.of("v0", "lost", "absent"), states());
 
-        world.cutOff.clear();
+        world.stopEverywhere("a", false, 0);
         awaitPending("a");
-        assertEquals(List.of("stopped", "stopped", "stopped"), states());
+        assertEquals(List.of("stopped", "stopped", "absent"), states());
     }
 
     @Test
