@@ -174,7 +174,8 @@ final class AclVisibilityTest {
     @Test
     void guardsHostVolumesAndTheirMounts() throws Exception {
         String secret = region.token("volumes", SHOP + "host_volume 'data' { policy = 'read' }");
-        String volume = "{'Volume': {'Name': '%s', 'Namespace': '%s', 'ID': '%s'}}";
+        String volume = "{'Volume': {'Name': '%s', 'Namespace': '%s', 'ID': '%s', 'NodeID': '"
+                + own.path("NodeID").asText() + "'}}";
         region.manage("PUT", "/v1/volume/host/create", volume.formatted("hidden", "hidden", "first"));
         region.send(403, secret, "PUT", "/v1/volume/host/create?namespace=shop", volume.formatted("b", "hidden", ""));
         region.send(403, secret, "PUT", "/v1/volume/host/create", volume.formatted("b", "shop", "first"));
