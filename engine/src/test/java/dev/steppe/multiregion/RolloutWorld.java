@@ -41,6 +41,9 @@ final class RolloutWorld {
     /** Of the global token with which operators act; empty for none. */
     String tokenHash = "";
 
+    /** Messages that regions have sent to each other, lost ones included. */
+    int sentCount;
+
     private final TreeMap<String, WorldRegion> regions = new TreeMap<>();
     private final List<Runnable> bag = new ArrayList<>();
     private final RegionMessageCodec codec = new RegionMessageCodec();
@@ -407,6 +410,7 @@ final class RolloutWorld {
     }
 
     private void send(WorldRegion from, WorldRegion.Server server, Effect.Send send) {
+        sentCount++;
         int copies = random.nextInt(100) < weather.duplicatePercent() ? 2 : 1;
         boolean isLost = random.nextInt(100) < weather.lossPercent()
                 || cutOff.contains(from.name)
