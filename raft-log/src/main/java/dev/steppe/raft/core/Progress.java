@@ -25,10 +25,11 @@ final class Progress {
     private long wantedIndex;
     private long timedRoundId;
     private long timedNs;
-    /** The commit index when the timed round started, and the last entry that was sent before it. */
+    /** The commit index when the timed round started; unreachable once its confirmation is late. */
     private long timedCommitIndex;
-
+    /** The last entry that was streamed before the timed round; 0 if probing has intervened. */
     private long timedSentIndex;
+
     private long contactNs;
     private long progressNs;
     /**

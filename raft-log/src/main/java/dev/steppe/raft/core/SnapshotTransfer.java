@@ -3,7 +3,8 @@ package dev.steppe.raft.core;
 /**
  * Progress of sending a snapshot to one follower: one chunk at a time, the next after the reply to the last. A reply
  * advances the transfer only if it follows the last chunk; another offset is accepted only in reply to a chunk that was
- * sent again. So a repeated reply never causes a second chunk in flight.
+ * sent again. A reply that names the chunk in flight belongs to a copy of the previous chunk. So a repeated reply never
+ * causes a second chunk in flight.
  *
  * <p>The time-out for a reply adapts to the link: at least twice what the previous chunk took, and doubled after each
  * repetition. Otherwise the repetitions would saturate a link that needs longer than the time-out for one chunk.
@@ -129,13 +130,19 @@ final class SnapshotTransfer {
      */
     boolean isDue(long nowNs, long stallNs) {
         long backOffNs = Math.min(Math.max(stallNs, sentNs - firstSentNs), WAIT_MAX_STALLS * stallNs);
-        long waitNs = Math.max(backOffNs, Math.min(2 * lastReplyNs, SILENCE_STALLS * stallNs));
-        return inFlightBytes == 0 || nowNs - sentNs >= waitNs;
+        return inFlightBytes == 0 || nowNs - sentNs >= Math.max(backOffNs, expectedReplyNs(stallNs));
     }
 
-    /** Whether the follower has not advanced for so long that it is considered away. */
+    /**
+     * Whether the follower has not advanced for so long that it is considered away. The silence counts from when its
+     * reply was expected, so that a lost chunk is repeated first.
+     */
     boolean isSilent(long nowNs, long stallNs) {
-        return nowNs - advancedNs >= SILENCE_STALLS * stallNs;
+        return nowNs - advancedNs >= expectedReplyNs(stallNs) + SILENCE_STALLS * stallNs;
+    }
+
+    private long expectedReplyNs(long stallNs) {
+        return Math.min(2 * lastReplyNs, SILENCE_STALLS * stallNs);
     }
 
     /** Sends a chunk of at most {@code chunkMaxBytes}: the next one, or the last one again. */
@@ -149,7 +156,7 @@ final class SnapshotTransfer {
     /** The follower has requested offset {@code nextOffsetBytes}; an implausible offset changes nothing. */
     void wants(long nextOffsetBytes, long nowNs) {
         boolean isProgress = inFlightBytes != 0 && nextOffsetBytes == offsetBytes + inFlightBytes;
-        boolean isCorrection = isRepeated && nextOffsetBytes >= 0 && nextOffsetBytes <= totalBytes;
+        boolean isCorrection = isRepeated && nextOffsetBytes >= 0 && nextOffsetBytes != offsetBytes;
         boolean isResumption = offsetBytes == 0 && nextOffsetBytes > inFlightBytes && inFlightBytes != 0;
         // At the end of the file the follower is only verifying it: nothing to send unless it asks for an earlier
         // offset.

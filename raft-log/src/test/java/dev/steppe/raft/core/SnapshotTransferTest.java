@@ -1,6 +1,7 @@
 package dev.steppe.raft.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.raft.quorum.Membership;
@@ -11,6 +12,9 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotTransferTest {
     private static final int STALL_NS = 50;
@@ -72,5 +76,45 @@ class SnapshotTransferTest {
             }
         }
         assertEquals(100, pieces);
+    }
+
+    /** Only the first chunks are repeated, until the time-out has adapted to the link. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 6, 12, 16})
+    void sendsAlmostEveryChunkOnceOverALinkThatNeedsSeveralStallsForEach(int stallsPerChunk) {
+        record Reply(long dueNs, long nextOffsetBytes) {}
+        SnapshotTransfer transfer = new SnapshotTransfer();
+        transfer.begin(new StoredSnapshot(7, 3, 1_600, ONE), 0);
+        Deque<Reply> replies = new ArrayDeque<>();
+        long linkFreeNs = 0;
+        long storedBytes = 0;
+        int chunkCount = 0;
+        for (long nowNs = 0; storedBytes < 1_600; nowNs += STALL_NS) {
+            if (transfer.isDue(nowNs, STALL_NS)) {
+                transfer.send(nowNs, 16);
+                assertTrue(++chunkCount <= 110, "110 chunks have carried " + storedBytes + " bytes");
+                storedBytes += transfer.offsetBytes() == storedBytes ? 16 : 0;
+                linkFreeNs = Math.max(linkFreeNs, nowNs) + (long) stallsPerChunk * STALL_NS;
+                replies.addLast(new Reply(linkFreeNs, storedBytes));
+            }
+            while (!replies.isEmpty() && replies.getFirst().dueNs() <= nowNs) {
+                transfer.wants(replies.removeFirst().nextOffsetBytes(), nowNs);
+            }
+        }
+    }
+
+    @Test
+    void repeatsALostChunkAfterASlowOneBeforeItConsidersTheFollowerAway() {
+        SnapshotTransfer transfer = new SnapshotTransfer();
+        transfer.begin(new StoredSnapshot(7, 3, 1_600, ONE), 0);
+        transfer.send(0, 16);
+        long nowNs = 20L * STALL_NS;
+        transfer.wants(16, nowNs);
+        transfer.send(nowNs, 16);
+        while (!transfer.isDue(nowNs, STALL_NS)) {
+            nowNs++;
+        }
+        assertFalse(transfer.isSilent(nowNs + 20L * STALL_NS, STALL_NS));
+        assertTrue(transfer.isSilent(nowNs + 40L * STALL_NS, STALL_NS));
     }
 }
