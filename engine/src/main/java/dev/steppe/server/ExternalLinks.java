@@ -10,8 +10,6 @@ import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.refusal.Refusal;
-import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.DirectoryMessageCodec;
 import dev.steppe.region.RegionMessage;
@@ -56,9 +54,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
     /** Links that were up at the last check, newest first; a closed link is removed when a send to it fails. */
     private final Map<String, Deque<Link>> servers = new HashMap<>();
 
-    /** For the leader agent; the transport's thread has its own codec. */
-    private final GatewayCodec gateway = new GatewayCodec();
-
+    private final ResponseSender responses = new ResponseSender();
     private final RegionMessageCodec regions = new RegionMessageCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(64 << 10);
     /** Links that this server opened to others of its region, by member id, for its own requests. */
@@ -148,19 +144,10 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         return link.peer().role() == PeerRole.SERVER && !isMember(link);
     }
 
-    /** Answers a client; a response too large for a frame becomes a refusal. On the leader agent. */
+    /** On the leader agent. */
     private void respond(Link link, GatewayMessage.Answer response) {
-        if (failStop.isStopped()) {
-            return;
-        }
-        int lengthBytes = gateway.encode(response, link.peerLevel(), scratch, 0);
-        if (lengthBytes > link.frameMaxBytes()) {
-            Refusal refusal = Refusal.of(RefusalCode.RESPONSE_TOO_LARGE, lengthBytes, link.frameMaxBytes());
-            lengthBytes = gateway.encode(
-                    new GatewayMessage.Refused(response.requestId(), refusal), link.peerLevel(), scratch, 0);
-        }
-        if (link.offer(scratch, 0, lengthBytes) != OfferVerdict.SENT) {
-            link.close(); // The peer does not read: a new link starts clean.
+        if (!failStop.isStopped()) {
+            responses.send(link, response);
         }
     }
 
@@ -199,6 +186,9 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
 
     @Override
     public boolean onTime(long clockMs) {
+        if (!failStop.isStopped()) {
+            responses.flush();
+        }
         return directory.onTime(clockMs);
     }
 
