@@ -131,6 +131,11 @@ public final class LeaderRequests {
         return !links.isEmpty();
     }
 
+    /** The server that last took a request, or was named as the leader since; -1 if there is none. */
+    public int learnedLeaderId() {
+        return learnedLeaderId;
+    }
+
     /** Whether a server leads to which there is no link. */
     public boolean isLeaderMissing() {
         return learnedLeaderId > 0 && !links.containsKey(learnedLeaderId);

@@ -135,7 +135,8 @@ final class FoundServers {
             requests.askMember(
                     memberId, new FindServers(requestIds.getAsLong()), response -> onResponse(memberId, response));
         }
-        boolean isMissing = proxyId == NONE && requests.isLeaderMissing();
+        // A proxy that responds like a follower has been removed, and names the voters when it is asked.
+        boolean isMissing = proxyId == NONE ? requests.isLeaderMissing() : requests.learnedLeaderId() != proxyId;
         if (isRequesting || !requests.hasLink() || nowMs - requestedMs < (isMissing ? REPEAT_MISSING_MS : REPEAT_MS)) {
             return 0;
         }
