@@ -83,7 +83,7 @@ final class Autopilot {
      *
      * @param level at which a command that is proposed now will be applied
      */
-    void addNonVoter(ChangeMembers request, int level, Consumer<Answer> onResponse) {
+    void addNonVoter(ChangeMembers request, StateView view, int level, Consumer<Answer> onResponse) {
         long requestId = request.requestId();
         ChangeMembers demotion = new ChangeMembers(requestId, MemberChange.DEMOTE, request.memberId());
         Refusal refusal = ApplyRule.KEEPS_NON_VOTERS.holdsAt(level)
@@ -102,6 +102,11 @@ final class Autopilot {
             onResponse.accept(response);
         };
         Consumer<Answer> added = ifAccepted(() -> group.change(demotion, end), end);
+        if (Tables.NON_VOTERS.stored(view, request.memberId()) != null) {
+            // A server repeats its request until its first entry arrives, which may take a long snapshot.
+            group.change(request, added);
+            return;
+        }
         Consumer<Answer> written = ifAccepted(() -> group.change(request, added), end);
         Write row = Tables.NON_VOTERS.put(request.memberId(), Opaque.NONE, Command.ANY_INDEX);
         proposals.propose(new Command.WriteKeyValues(List.of(row)), new Proposals.OutcomeHandler() {

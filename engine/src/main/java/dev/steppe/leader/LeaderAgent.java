@@ -244,7 +244,7 @@ public final class LeaderAgent implements WakeableAgent {
     void onRequest(LeaderMessage.Request request) {
         Consumer<Answer> onResponse = request.onResponse();
         long requestId = request.message().requestId();
-        if (!leading && !(request.message() instanceof GatewayMessage.FindServers)) {
+        if (!leading && !needsNoLeader(request.message())) {
             ClientRelay active = activeRelay();
             if (active == null || !active.relay(request)) {
                 onResponse.accept(new GatewayMessage.NotLeader(requestId, leaderId));
@@ -259,6 +259,8 @@ public final class LeaderAgent implements WakeableAgent {
             onResponse.accept(new GatewayMessage.Refused(requestId, refusal));
         } else if (request.message() instanceof GatewayMessage.FindServers) {
             onResponse.accept(servers(requestId));
+        } else if (request.message() instanceof GatewayMessage.FindApiAddresses) {
+            onResponse.accept(apiAddresses(requestId, published.get()));
         } else if (request.message() instanceof GatewayMessage.Watch watch) {
             nodeWatches.add(watch, onResponse, seen, raft.logTimeMs());
         } else if (request.message() instanceof GatewayMessage.WatchVariables watch) {
@@ -274,7 +276,7 @@ public final class LeaderAgent implements WakeableAgent {
             onRequest(ClientRelay.unwrap(relayed, onResponse));
         } else if (message instanceof GatewayMessage.ChangeMembers change) {
             if (change.change() == GatewayMessage.MemberChange.ADD_NON_VOTING) {
-                autopilot.addNonVoter(change, levelUpgrade.level(), onResponse);
+                autopilot.addNonVoter(change, published.get(), levelUpgrade.level(), onResponse);
             } else {
                 group.change(change, onResponse);
             }
@@ -288,6 +290,11 @@ public final class LeaderAgent implements WakeableAgent {
         } else {
             group.read(requestId, onResponse);
         }
+    }
+
+    private boolean needsNoLeader(Ask request) {
+        return request instanceof GatewayMessage.FindServers
+                || (request instanceof GatewayMessage.FindApiAddresses && activeRelay() != null);
     }
 
     /** A server that was removed hears of no leader, and lets its clients go. */
@@ -306,6 +313,16 @@ public final class LeaderAgent implements WakeableAgent {
         return isProxy
                 ? new GatewayMessage.Proxy(requestId, members.placeOf(ownId), voters)
                 : new GatewayMessage.Servers(requestId, leaderId, voters);
+    }
+
+    /** The agents of a proxy's clients forward to the proxy, and all others to the remaining servers. */
+    private Answer apiAddresses(long requestId, StateView view) {
+        boolean isProxy = activeRelay() != null;
+        List<String> addresses = Tables.SERVER_ADDRESSES.keys(view).stream()
+                .filter(id -> isProxy ? id == raft.status().memberId() : Tables.NON_VOTERS.stored(view, id) == null)
+                .map(id -> Tables.SERVER_ADDRESSES.valueOr(view, id, ""))
+                .toList();
+        return new GatewayMessage.ApiAddresses(requestId, addresses);
     }
 
     void onToLeader(LeaderMessage.ToLeader request) {

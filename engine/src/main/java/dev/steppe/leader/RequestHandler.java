@@ -14,7 +14,6 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.keyvalue.AclTables;
-import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Opaque;
@@ -101,11 +100,6 @@ final class RequestHandler {
             onResponse.accept(EphemeralDisks.predecessors(read, view));
         } else if (message instanceof GatewayMessage.ReadDisks read) {
             onResponse.accept(EphemeralDisks.disks(read, view, tasks.forcedCollectionIndex()));
-        } else if (message instanceof GatewayMessage.FindApiAddresses find) {
-            List<String> addresses = Tables.SERVER_ADDRESSES.keys(view).stream()
-                    .map(memberId -> Tables.SERVER_ADDRESSES.valueOr(view, memberId, ""))
-                    .toList();
-            onResponse.accept(new GatewayMessage.ApiAddresses(find.requestId(), addresses));
         } else if (message instanceof GatewayMessage.ReadSpec read) {
             onResponse.accept(Assignments.spec(read, view));
         } else if (proposals.isFull() || reports.isFull() || taskStates.isFull()) {

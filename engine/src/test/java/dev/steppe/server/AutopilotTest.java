@@ -10,6 +10,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.keyvalue.AutopilotConfig;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.runtime.IdleChoice;
@@ -61,6 +62,13 @@ final class AutopilotTest {
             write(server, Tables.SERVER_ADDRESSES.put(1, "a:1", 0), Tables.SERVER_ADDRESSES.put(2, "a:2", 0));
             int proxyPort = PortReservations.reserve(2);
             accept(server, new GatewayMessage.ChangeMembers(1, MemberChange.ADD_NON_VOTING, 3, "127.0.0.1", proxyPort));
+            KeyValue row = Tables.NON_VOTERS.stored(view, 3);
+            accept(server, new GatewayMessage.ChangeMembers(1, MemberChange.ADD_NON_VOTING, 3, "127.0.0.1", proxyPort));
+            write(server, Tables.SERVER_ADDRESSES.put(3, "a:3", 0));
+            assertEquals(row, Tables.NON_VOTERS.stored(view, 3), "a repeated request writes nothing");
+            assertEquals(
+                    new GatewayMessage.ApiAddresses(1, List.of("a:1", "a:2")),
+                    request(server, new GatewayMessage.FindApiAddresses(1)));
             pass(server, 11 * MINUTE_MS);
             assertEquals(3, memberCount(server));
 
@@ -73,7 +81,7 @@ final class AutopilotTest {
             pass(server, 2 * MINUTE_MS);
             drive(server, () -> memberCount(server) == 2);
             pass(server, MINUTE_MS);
-            drive(server, () -> Tables.SERVER_ADDRESSES.keys(view).equals(List.of(1)));
+            drive(server, () -> Tables.SERVER_ADDRESSES.keys(view).equals(List.of(1, 3)));
 
             assertEquals(List.of(3), Tables.NON_VOTERS.keys(view));
             accept(server, new GatewayMessage.ChangeMembers(1, MemberChange.REMOVE, 3));

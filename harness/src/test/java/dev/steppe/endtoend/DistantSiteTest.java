@@ -118,8 +118,9 @@ final class DistantSiteTest {
 
     /**
      * A non-voting server joins by itself, registers the client of its site, and passes on writes. While the site is
-     * cut off, the proxy serves stale reads and stays a member, the centre commits, and all tasks run. Afterwards the
-     * task with a disconnect policy is still the same process; the task without one is replaced.
+     * cut off, the proxy serves stale reads, also through its client, and stays a member, the centre commits, and all
+     * tasks run. Afterwards the task with a disconnect policy is still the same process; the task without one is
+     * replaced.
      */
     private void outlastOutage(WideArea network, String host, Agents agents, Clock clock) throws Exception {
         int proxyPort = LocalAgents.firstOf(2);
@@ -129,7 +130,7 @@ final class DistantSiteTest {
         centre.write("/v1/operator/autopilot/configuration", "{\"CleanupDeadServers\": true}");
         submit(centre, "kept", DISCONNECT);
         ApiClient proxy = agents.start("proxy", nonVoter(ofCentre, ofProxy));
-        agents.start("farm", client(host + ":" + proxyPort));
+        ApiClient farm = agents.start("farm", client(host + ":" + proxyPort));
         String keptId = running(centre, "kept");
         ProcessHandle kept = Eventually.value(() -> TaskProcesses.in(directory), found -> found.size() == 1)
                 .get(0);
@@ -162,6 +163,7 @@ final class DistantSiteTest {
         assertEquals("false", header(stale, "KnownLeader"));
         assertTrue(stale.index() >= submitIndex && stale.index() < centralIndex, stale.toString());
         assertEquals("No cluster leader", proxy.get("/v1/jobs").text().strip());
+        Eventually.equal(stale.text(), () -> farm.get("/v1/jobs?stale").text());
 
         network.restore();
         centre.await("/v1/allocation/" + keptId, row -> hasStatus(row, "running"));
@@ -220,6 +222,39 @@ final class DistantSiteTest {
             submit(centre, "fourth", "");
             running(centre, "fourth");
             Eventually.equal(2L, ofCentre.requests()::openCount);
+        }
+    }
+
+    /** The proxy checks tokens itself, and the agent of its client learns the rights through the relay. */
+    @Test
+    @Tag("campaign")
+    void aSiteBehindAProxyChecksTokens() throws Exception {
+        String acl = "acl { enabled = true }\n";
+        String[] root = {"X-Nomad-Token", AclRegion.ROOT};
+        try (WideArea network = new WideArea(Duration.ZERO);
+                LocalAgents agents = new LocalAgents(directory)) {
+            int proxyPort = LocalAgents.firstOf(2);
+            Entrance ofCentre = network.publish(LOOPBACK, LocalAgents.firstOf(2));
+            Entrance ofProxy = network.publish(LOOPBACK, proxyPort);
+            ApiClient centre = LocalAgents.ready(agents.start("centre", voter(ofCentre) + acl));
+            Eventually.equal(200, () -> {
+                centre.send("PUT", "/v1/acl/bootstrap", "{\"BootstrapSecret\": \"" + AclRegion.ROOT + "\"}");
+                return centre.send("GET", "/v1/acl/token/self", "", root).status();
+            });
+            ApiClient proxy = LocalAgents.ready(agents.start("proxy", nonVoter(ofCentre, ofProxy) + acl));
+            ApiClient farm = LocalAgents.ready(agents.start("farm", client(LOOPBACK + ":" + proxyPort) + acl));
+
+            for (ApiClient api : List.of(proxy, farm)) {
+                String namespace = "{\"Name\": \"shop\"}";
+                Eventually.equal(
+                        200,
+                        () -> api.send("PUT", "/v1/namespace", namespace, root).status());
+                Eventually.equal(
+                        200, () -> api.send("GET", "/v1/agent/self", "", root).status());
+                Eventually.equal(
+                        403, () -> api.send("PUT", "/v1/namespace", namespace).status());
+                Eventually.equal(403, () -> api.get("/v1/agent/self").status());
+            }
         }
     }
 
