@@ -1,5 +1,6 @@
 package dev.steppe.agent.http;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.http.HttpStatus.SWITCHING_PROTOCOLS;
 
@@ -14,13 +15,16 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.UpgradeRejectedException;
 import io.vertx.core.http.WebSocket;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the bytes of one request to one agent, and those of the response back to the user. The faster side waits for
@@ -29,6 +33,8 @@ import java.util.function.Consumer;
 final class Attempt {
     /** A longer response is relayed piece by piece. */
     private static final int WHOLE_MAX_BYTES = 32 << 10;
+    /** A refusal is collected whatever its length, and a client's agent is not trusted to end one. */
+    private static final int REFUSAL_MAX_BYTES = 4 << 20;
 
     private static final String NOMAD_HEADERS = "x-nomad-";
 
@@ -38,6 +44,10 @@ final class Attempt {
     private final Runnable onEnd;
     private final Consumer<Throwable> onFailure;
     private Runnable release = () -> {};
+    /** The connection until the last part of an upload is sent. */
+    private @Nullable HttpConnection uploading;
+
+    private boolean isRepetition;
     private boolean isSent;
     private boolean isRelaying;
     private boolean hasProgressed;
@@ -81,7 +91,9 @@ final class Attempt {
         return progress;
     }
 
-    void start(String writeId) {
+    /** {@code repeatsWrite}: whether an earlier attempt may have carried out the write. */
+    void start(String writeId, boolean repeatsWrite) {
+        isRepetition = repeatsWrite;
         Request request = transfer.request();
         String uri = request.query().isEmpty() ? request.path() : request.path() + "?" + request.query();
         MultiMap headers = request.provenance().next(writeId).headers();
@@ -109,6 +121,9 @@ final class Attempt {
     private void end() {
         if (!isOver) {
             isOver = true;
+            if (uploading != null) {
+                uploading.close(); // The peer has responded early. A reset would leave the connection open.
+            }
             onEnd.run();
         }
     }
@@ -144,6 +159,7 @@ final class Attempt {
         if (upload == null) {
             outgoing.end(Buffer.buffer(transfer.request().body().bytes()));
         } else {
+            uploading = outgoing.connection();
             pump(upload, outgoing.setChunked(true));
         }
     }
@@ -151,9 +167,12 @@ final class Attempt {
     private void pump(Upload upload, HttpClientRequest outgoing) {
         upload.next()
                 .whenComplete((part, fault) -> transfer.loop().runOnContext(now -> {
-                    if (fault != null) {
+                    if (isOver) {
+                        return;
+                    } else if (fault != null) {
                         fail(fault);
                     } else if (part.bytes().length == 0) {
+                        uploading = null;
                         outgoing.end();
                     } else {
                         outgoing.write(Buffer.buffer(part.bytes())).onSuccess(written -> {
@@ -168,7 +187,7 @@ final class Attempt {
         if (isOver) {
             return;
         }
-        String type = response.getHeader("Content-Type");
+        String type = Objects.requireNonNullElse(response.getHeader("Content-Type"), "");
         Map<String, String> headers = new LinkedHashMap<>();
         response.headers().forEach((name, value) -> {
             if (name.regionMatches(true, 0, NOMAD_HEADERS, 0, NOMAD_HEADERS.length())
@@ -178,16 +197,34 @@ final class Attempt {
         });
         String length = response.getHeader("Content-Length");
         if (response.statusCode() != OK || (length != null && Long.parseLong(length) <= WHOLE_MAX_BYTES)) {
-            response.body()
-                    .map(body -> new Response(
-                            response.statusCode(), type == null ? "" : type, headers, Content.of(body.getBytes())))
-                    .onComplete(this::respond, this::fail);
+            collect(response, type, headers);
             return;
         }
         if (length != null) {
             headers.put("Content-Length", length);
         }
-        relay(outgoing, response, exchange.stream(type == null ? "application/octet-stream" : type, headers));
+        relay(outgoing, response, exchange.stream(type.isEmpty() ? "application/octet-stream" : type, headers));
+    }
+
+    private void collect(HttpClientResponse response, String type, Map<String, String> headers) {
+        Buffer body = Buffer.buffer();
+        response.exceptionHandler(this::fail);
+        response.handler(piece -> {
+            if (body.length() + piece.length() > REFUSAL_MAX_BYTES) {
+                fail(new IOException("its refusal has more than " + REFUSAL_MAX_BYTES + " bytes"));
+            } else {
+                body.appendBuffer(piece);
+            }
+        });
+        response.endHandler(last -> {
+            int status = response.statusCode();
+            if (isRepetition && status >= BAD_REQUEST && !Provenance.isOutcome(response.headers())) {
+                // The user would conclude that nothing has happened, and send the write again under a new id.
+                fail(new RequestRefused(status, body.toString()));
+            } else {
+                respond(new Response(status, type, headers, Content.of(body.getBytes())));
+            }
+        });
     }
 
     private void relay(HttpClientRequest outgoing, HttpClientResponse response, Stream stream) {

@@ -150,7 +150,7 @@ final class ForwardedRequest {
         progressTick = startTick;
         Attempt next = new Attempt(transfer, peer, this::end, this::onFailure);
         attempt = next;
-        next.start(writeId);
+        next.start(writeId, mayHaveArrived && !writeId.isEmpty());
     }
 
     private void onFailure(Throwable fault) {

@@ -1,6 +1,9 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.agent.http.HttpServer.Response;
 import io.vertx.core.MultiMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * What the headers of a request state about its way through other agents. Anybody can send these headers, so they grant
@@ -24,6 +27,19 @@ public record Provenance(int hopCount, boolean hasPassedOldAgent, String writeId
     private static final String HOPS_HEADER = "X-Steppe-Hops";
     private static final String OLD_AGENT_HEADER = "X-Steppe-Forwarded";
     private static final String WRITE_ID_HEADER = "X-Steppe-Write-Id";
+    private static final String OUTCOME_HEADER = "X-Steppe-Write-Outcome";
+
+    /** The response as the outcome of its write, whichever attempt has carried that out. */
+    public static Response asOutcome(Response response) {
+        Map<String, String> headers = new LinkedHashMap<>(response.headers());
+        headers.put(OUTCOME_HEADER, "1");
+        return new Response(response.status(), response.contentType(), headers, response.body());
+    }
+
+    /** Whether these are the headers of such a response. Any other refusal concerns only its own attempt. */
+    static boolean isOutcome(MultiMap responseHeaders) {
+        return responseHeaders.contains(OUTCOME_HEADER);
+    }
 
     static Provenance of(MultiMap headers) {
         String hops = headers.get(HOPS_HEADER);

@@ -7,6 +7,7 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Response;
+import dev.steppe.agent.http.Provenance;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ResponseCollector;
 import dev.steppe.agent.routing.Responses;
@@ -75,8 +76,8 @@ final class RepeatedWrites {
                     write.accept(collector);
                     return collector.response().thenApply(response -> store(region, codec, response));
                 })
-                .whenComplete(
-                        (response, fault) -> exchange.respond(fault == null ? response : Responses.refusal(fault)));
+                .whenComplete((response, fault) ->
+                        exchange.respond(fault == null ? Provenance.asOutcome(response) : Responses.refusal(fault)));
     }
 
     private void requireValid(Request request) {

@@ -17,9 +17,17 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.tls.TlsConfig;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -173,6 +181,108 @@ final class ForwarderTest {
         assertEquals(writeId, repeated.request().provenance().writeId());
         repeated.respond("once");
         assertEquals("200 once", response.get());
+    }
+
+    /** "Try again" would make the user repeat a write that the first server may have carried out. */
+    @Test
+    void reportsAnUnknownOutcomeWhenARepetitionIsRefusedBeforeItsReceiptIsRead() throws Exception {
+        Response busy = Response.text(503, "the server is busy: try again");
+        Agent first = agent().become(CURRENT);
+        Agent second = agent();
+        CompletableFuture<String> unknown = forward(region("west", first, second), WRITE);
+        first.take();
+        second.become(CURRENT);
+        first.server.close();
+        second.take().exchange().respond(busy);
+        second.take().exchange().respond(busy);
+        assertTrue(unknown.get().startsWith("502 the outcome is not known"), unknown.get());
+
+        CompletableFuture<String> refused = forward(region("west", first, second), WRITE);
+        second.take().exchange().respond(busy);
+        assertEquals("503 the server is busy: try again", refused.get(), "no earlier attempt has arrived");
+    }
+
+    @Test
+    void relaysTheStoredRefusalOfARepeatedWrite() throws Exception {
+        Agent first = agent().become(CURRENT);
+        Agent second = agent();
+        CompletableFuture<String> response = forward(region("west", first, second), WRITE);
+        first.take();
+        second.become(CURRENT);
+        first.server.close();
+        second.take().exchange().respond(Provenance.asOutcome(Response.text(404, "job not found")));
+        assertEquals("404 job not found", response.get());
+    }
+
+    @Test
+    void collectsNoRefusalWithoutALimit() throws Exception {
+        Agent client = agent().become(OLD);
+        CompletableFuture<String> response = forward(region("west", client), WRITE);
+        client.take().exchange().respond(Response.text(500, "x".repeat((4 << 20) + 1)));
+        assertTrue(response.get().endsWith("its refusal has more than 4194304 bytes"));
+    }
+
+    @Test
+    void closesTheConnectionOfAnUploadThatIsRefusedBeforeItsEnd() throws Exception {
+        ResponseCollector user = new ResponseCollector();
+        Queue<Content> parts = new ArrayDeque<>(List.of(Content.of("first")));
+        Exchange uploading = new DelegatingExchange(user) {
+            @Override
+            public HttpServer.Upload upload() {
+                return () ->
+                        parts.isEmpty() ? new CompletableFuture<>() : CompletableFuture.completedFuture(parts.remove());
+            }
+        };
+        Request request = new Request(
+                "PUT", ApiPaths.REGION_SNAPSHOT, "", null, "", Provenance.DIRECT, SECRET, Content.NONE, false);
+        try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
+            Destination leader = Destination.server("west", 1, "127.0.0.1:" + server.getLocalPort());
+            forwarder.forward(leader, request, new Terms(Terms.UNBOUNDED, Effect.UNREPEATABLE), uploading);
+            respondAndAwaitClose(server, "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n");
+            respondAndAwaitClose(server, "HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n");
+        }
+        assertEquals(403, user.response().toCompletableFuture().get().status());
+    }
+
+    private static void respondAndAwaitClose(ServerSocket server, String response) throws IOException {
+        try (Socket connection = server.accept()) {
+            connection.setSoTimeout(30_000);
+            assertTrue(connection.getInputStream().read() >= 0);
+            connection.getOutputStream().write(response.getBytes(UTF_8));
+            connection.getInputStream().transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    @Test
+    void endsABlockingQueryAndAStreamAtTheirServerWhenTheUserLeaves() throws Exception {
+        Agent server = agent();
+        for (boolean isStream : List.of(false, true)) {
+            CompletableFuture<Runnable> leave = new CompletableFuture<>();
+            Semaphore relayed = new Semaphore(0);
+            Exchange user = new DelegatingExchange(new ResponseCollector()) {
+                @Override
+                public HttpServer.Stream stream(String contentType, Map<String, String> headers) {
+                    relayed.release();
+                    return super.stream(contentType, headers);
+                }
+
+                @Override
+                public void onClosed(Runnable closed) {
+                    leave.complete(closed);
+                }
+            };
+            Request request = new Request("GET", "/", "", null, "", Provenance.DIRECT, SECRET, Content.NONE, false);
+            forwarder.forward(region("west", server), request, BLOCKING, user);
+            Exchange served = server.take().exchange();
+            Semaphore closed = new Semaphore(0);
+            served.onClosed(closed::release);
+            if (isStream) {
+                assertTrue(served.stream("text/plain").write(Content.of("line")));
+                relayed.acquire();
+            }
+            leave.get().run();
+            closed.acquire();
+        }
     }
 
     @Test
