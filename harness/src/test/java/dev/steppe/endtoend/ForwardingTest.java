@@ -1,16 +1,20 @@
 package dev.steppe.endtoend;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -144,10 +148,51 @@ final class ForwardingTest {
         assertEquals(400, dispatch(second, "1/a").status(), "its receipt may have been collected");
         assertEquals(1, second.await("/v1/jobs?prefix=mail/").size());
         assertNotEquals(original.text(), dispatch(second, timeMs + "/b").text());
+
+        assertTrue(isReceipted(repeated));
+        String search = "{\"Prefix\": \"m\", \"Context\": \"jobs\"}";
+        ApiClient.Reply found =
+                first.send("POST", "/v1/search", search, "X-Steppe-Hops", "1", "X-Steppe-Write-Id", timeMs + "/c");
+        assertEquals(200, found.status(), found.text());
+        assertFalse(isReceipted(found), "a reader writes nothing to the log");
+    }
+
+    private static boolean isReceipted(ApiClient.Reply reply) {
+        return reply.response().headers().firstValue("X-Steppe-Write-Outcome").isPresent();
     }
 
     private static ApiClient.Reply dispatch(ApiClient server, String writeId) throws Exception {
         return server.send("PUT", "/v1/job/mail/dispatch", "{}", "X-Steppe-Hops", "1", "X-Steppe-Write-Id", writeId);
+    }
+
+    /** All servers advertise a stand-in with a full disk, which like an agent with ACLs shows only its health. */
+    @Test
+    void aFollowerReportsTheFaultOfItsLeaderWithoutAToken() throws Exception {
+        HttpServer standIn = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        standIn.createContext("/v1/agent/health", exchange -> {
+            byte[] health = "{\"server\": {\"ok\": false, \"message\": \"the disk is full\"}}".getBytes(UTF_8);
+            exchange.sendResponseHeaders(500, health.length);
+            exchange.getResponseBody().write(health);
+            exchange.close();
+        });
+        standIn.start();
+        int first = LocalAgents.firstOf(6);
+        String members = members(first, first + 2, first + 4);
+        String advertised = "advertise { http = \"127.0.0.1:%d\" }\n"
+                .formatted(standIn.getAddress().getPort());
+        try (LocalAgents agents = new LocalAgents(directory)) {
+            List<AgentProcess> started = new ArrayList<>();
+            for (int id = 1; id <= 3; id++) {
+                started.add(agents.start("east-" + id, server("east", id, members, advertised)));
+            }
+            List<ApiClient> servers = started.stream().map(LocalAgents::ready).toList();
+            Eventually.value(
+                    () -> servers.get(0).get("/v1/agent/health").text()
+                            + servers.get(1).get("/v1/agent/health").text(),
+                    both -> both.contains("the disk is full"));
+        } finally {
+            standIn.stop(0);
+        }
     }
 
     /** A region that accepts connections and never responds hurts only the requests about itself, and these end. */

@@ -7,7 +7,6 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.AgentHealth;
-import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
@@ -20,7 +19,6 @@ import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.raft.api.RaftStatus;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -106,10 +104,9 @@ final class HealthRoute {
             return CompletableFuture.completedFuture(fault);
         }
         return call.regions()
-                .selfOf(region, status.leaderId(), call.caller().secret())
-                .thenApply(
-                        leader -> ApiJson.read(leader, AgentSelf.class).stats().raft())
-                .thenApply(raft -> raft == null ? "" : Objects.requireNonNullElse(raft.writeFault(), ""));
+                .healthOf(region, status.leaderId())
+                .thenApply(leader -> ApiJson.read(leader, AgentHealth.class).server())
+                .thenApply(server -> server == null || server.ok() ? "" : server.message());
     }
 
     private static String clientFault(RegionAccess access) {

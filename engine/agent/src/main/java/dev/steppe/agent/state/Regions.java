@@ -124,8 +124,11 @@ public final class Regions {
 
     /** Reads an object; a missing node if it is refused, or does not arrive soon. */
     public CompletionStage<JsonNode> read(Destination destination, String uri, String secret) {
-        return call(destination, "GET", uri, secret)
-                .exceptionally(fault -> MissingNode.getInstance())
+        return soon(call(destination, "GET", uri, secret));
+    }
+
+    private static CompletionStage<JsonNode> soon(CompletionStage<JsonNode> object) {
+        return object.exceptionally(fault -> MissingNode.getInstance())
                 .toCompletableFuture()
                 .completeOnTimeout(MissingNode.getInstance(), READ_MAX_MS, TimeUnit.MILLISECONDS);
     }
@@ -138,13 +141,27 @@ public final class Regions {
                 : read(server, "/v1/agent/self", secret);
     }
 
+    /** The same for {@code /v1/agent/health}, which needs no token, and shows an object also with status 500. */
+    public CompletionStage<JsonNode> healthOf(Region region, int memberId) {
+        Destination server = region.server(memberId);
+        return server == null
+                ? CompletableFuture.completedFuture(MissingNode.getInstance())
+                : soon(send(server, "GET", "/v1/agent/health?type=server", "", Content.NONE)
+                        .thenApply(Regions::object));
+    }
+
     private static JsonNode json(Response response) {
-        byte[] body = response.body().bytes();
         if (response.status() != OK) {
-            throw new RequestRefused(response.status(), new String(body, StandardCharsets.UTF_8));
+            throw new RequestRefused(
+                    response.status(), new String(response.body().bytes(), StandardCharsets.UTF_8));
         }
+        return object(response);
+    }
+
+    private static JsonNode object(Response response) {
         try {
-            return Jackson.MAPPER.readTree(body);
+            JsonNode body = Jackson.MAPPER.readTree(response.body().bytes());
+            return body.isObject() ? body : MissingNode.getInstance();
         } catch (IOException noJson) {
             return MissingNode.getInstance();
         }
