@@ -65,7 +65,7 @@ class RegionSimulationTest {
     @Test
     @Tag("campaign")
     void keepsRulesInSeedsThatMeetEveryMark() {
-        long firstSeed = 99_991;
+        long firstSeed = 100_000;
         SortedMap<String, Long> missing = play(firstSeed, CAMPAIGN_SEEDS);
         missing.values().removeIf(count -> count > 0);
         for (int i = CAMPAIGN_SEEDS; i < CAMPAIGN_SEEDS_MAX && !missing.isEmpty(); i++) {
