@@ -70,25 +70,21 @@ final class DescriptorTest {
 
     private ServerChild start(int limit, Path data) throws IOException {
         List<String> limited = List.of("bash", "-c", "ulimit -n " + limit + "; exec \"$@\"", "limited");
-        ServerChild.Program program = new ServerChild.Program(limited, classesInOneFile(), LoggedServer.class);
+        ServerChild.Program program = new ServerChild.Program(limited, classesInJars(), LoggedServer.class);
         return ServerChild.start(program, folder, acknowledged, data, "positional", "load", 1_000);
     }
 
     /** As in production: classes in a folder would each need a descriptor when they are loaded. */
-    private List<String> classesInOneFile() throws IOException {
-        Path jar = folder.resolve("classes.jar");
-        StringBuilder path = new StringBuilder(jar.toString());
-        List<String> command = new ArrayList<>(List.of(JavaCommand.tool("jar"), "cf", jar.toString()));
+    private List<String> classesInJars() {
+        List<String> path = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (Files.isDirectory(Path.of(entry))) {
-                command.addAll(List.of("-C", entry, "."));
-            } else {
-                path.append(File.pathSeparatorChar).append(entry);
+            boolean isFolder = Files.isDirectory(Path.of(entry));
+            Path jar = isFolder ? folder.resolve("classes-" + path.size() + ".jar") : Path.of(entry);
+            if (isFolder && !Files.exists(jar)) {
+                SystemTools.run(JavaCommand.tool("jar"), "cf", jar.toString(), "-C", entry, ".");
             }
+            path.add(jar.toString());
         }
-        if (!Files.exists(jar)) {
-            SystemTools.run(command.toArray(new String[0]));
-        }
-        return List.of("-cp", path.toString());
+        return List.of("-cp", String.join(File.pathSeparator, path));
     }
 }
