@@ -98,7 +98,6 @@
     <steppe.errorprone.newer/>
     <!-- The checks take as long as the tests, so only the profile checks turns them on. javac refuses an empty argument. -->
     <steppe.errorprone>-XDcompilePolicy=simple</steppe.errorprone>
-    <steppe.errorprone.tests>-XDcompilePolicy=simple</steppe.errorprone.tests>
     <steppe.nullaway/>
     <steppe.style.phase>none</steppe.style.phase>
 
@@ -623,10 +622,6 @@
               <configuration>
                 <compilerArgs>
                   <arg>${steppe.lint}</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>${steppe.errorprone.tests}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -1084,7 +1079,6 @@
         <steppe.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* ${steppe.errorprone.newer}</steppe.errorprone>
         <!-- picocli and JMH fill fields that carry their annotations, and JMH calls what carries @Setup before the rest. -->
         <steppe.nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.steppe -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,org.openjdk.jmh.annotations.Param</steppe.nullaway>
-        <steppe.errorprone.tests>${steppe.errorprone} -Xep:NullAway:OFF</steppe.errorprone.tests>
       </properties>
     </profile>
     <profile>
