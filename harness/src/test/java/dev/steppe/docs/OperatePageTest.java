@@ -4,104 +4,51 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.base.OperatingFault;
-import dev.steppe.endtoend.ProgramDirectory;
 import dev.steppe.processes.StartsProcesses;
-import dev.steppe.transport.tcp.PortReservations;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the commands of the page about operating, as one shell script, with the program of the package if it was built.
- * Only the second number of the loopback addresses is another one, so that other agents of this machine are not met.
- */
+/** Runs the commands of the page about operating. */
 @Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class OperatePageTest {
     private static final Path PAGE = Path.of("../engine/docs/operate/agent.md");
-    private static final String ADDRESSES = "127.0.";
 
     @TempDir
     private Path directory;
 
-    /** Agents and their tasks, which outlive them, run in directories of this test. */
-    @AfterEach
-    void endEverything() {
-        ProcessHandle.allProcesses().filter(this::isHere).forEach(ProcessHandle::destroyForcibly);
-    }
-
-    private boolean isHere(ProcessHandle process) {
-        try {
-            return Path.of("/proc", Long.toString(process.pid()), "cwd")
-                    .toRealPath()
-                    .startsWith(directory.toRealPath());
-        } catch (IOException gone) {
-            return false;
-        }
-    }
+    @AutoClose
+    private PageShell shell;
 
     @Test
     @Tag("campaign")
     void commandsOfThePageWork() throws Exception {
-        String page = Files.readString(PAGE);
-        String script = Stream.of(page.split("```sh\n", -1))
-                .skip(1)
-                .map(block -> block.substring(0, block.indexOf("```")))
-                .collect(Collectors.joining("\n"));
-        String questions = """
+        shell = new PageShell(directory);
+        for (String block : PageShell.blocks(PAGE)) {
+            shell.run(block);
+        }
+        String web = shell.run("steppe job status web");
+        String everywhere = shell.run("steppe rollout status everywhere");
+        String servers = shell.run("steppe operator raft list-peers");
 
-                steppe job status web > web.txt
-                steppe rollout status everywhere > everywhere.txt
-                steppe operator raft list-peers > servers.txt
-                """;
-        Path file = Files.writeString(
-                directory.resolve("page.sh"), (script + questions).replace(ADDRESSES, "127." + ownNetwork() + "."));
-        ProcessBuilder shell = new ProcessBuilder("bash", "-ex", file.toString())
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("output").toFile());
-        shell.environment().put("PATH", ProgramDirectory.find(directory) + ":" + System.getenv("PATH"));
-        int exitCode = shell.start().waitFor();
-
-        assertEquals(0, exitCode, () -> text("output"));
         assertTrue(Files.exists(directory.resolve("backup").resolve("identity")), "the backup is complete");
         assertEquals(
                 4,
-                text("web.txt")
-                        .lines()
+                web.lines()
                         .filter(line -> line.contains(" web.web[") && line.endsWith(" running"))
                         .count(),
-                text("web.txt"));
-        assertTrue(text("servers.txt").contains(".1.2:4647"), text("servers.txt"));
-        assertFalse(text("servers.txt").contains(".1.1:4647"), text("servers.txt"));
-        assertFalse(text("servers.txt").contains(".1.3:4647"), text("servers.txt"));
+                web);
+        assertTrue(servers.contains(".1.2:4647"), servers);
+        assertFalse(servers.contains(".1.1:4647"), servers);
+        assertFalse(servers.contains(".1.3:4647"), servers);
         assertEquals(
                 4,
-                text("everywhere.txt")
-                        .lines()
-                        .filter(line -> line.contains(" successful "))
-                        .count(),
-                text("everywhere.txt"));
-    }
-
-    private String text(String name) {
-        try {
-            return Files.readString(directory.resolve(name));
-        } catch (IOException missing) {
-            return missing.toString();
-        }
-    }
-
-    /** The second number of loopback addresses. No other process reserves ports in the same block of 64. */
-    private static int ownNetwork() throws OperatingFault {
-        return PortReservations.reserve(1) / 64 % 254 + 1;
+                everywhere.lines().filter(line -> line.contains(" successful ")).count(),
+                everywhere);
     }
 }

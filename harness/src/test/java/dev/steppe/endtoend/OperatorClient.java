@@ -28,16 +28,27 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Uses the HTTP API over TLS with the certificate of a holder, or with none if its name is empty. */
-final class OperatorClient {
+public final class OperatorClient {
     private static final char[] NO_PASSWORD = new char[0];
 
     private final HttpClient http;
     private final String address;
     private final String secret;
 
-    OperatorClient(String address, Path directory, String holder) throws GeneralSecurityException, IOException {
+    public OperatorClient(String address, Path directory, String holder) throws GeneralSecurityException, IOException {
         this.address = address;
         secret = "";
+        http = HttpClient.newBuilder().sslContext(tls(directory, holder)).build();
+    }
+
+    private OperatorClient(OperatorClient other, String secret) {
+        http = other.http;
+        address = other.address;
+        this.secret = secret;
+    }
+
+    /** Trusts the authority in {@code directory}, and shows the certificate of the holder. */
+    static SSLContext tls(Path directory, String holder) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, NO_PASSWORD);
         store.setCertificateEntry("ca", certificate(directory.resolve("ca.pem")));
@@ -50,17 +61,11 @@ final class OperatorClient {
         trust.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        http = HttpClient.newBuilder().sslContext(context).build();
-    }
-
-    private OperatorClient(OperatorClient other, String secret) {
-        http = other.http;
-        address = other.address;
-        this.secret = secret;
+        return context;
     }
 
     /** The same caller, whose {@link #send} and {@link #get} carry a token. */
-    OperatorClient withToken(String newSecret) {
+    public OperatorClient withToken(String newSecret) {
         return new OperatorClient(this, newSecret);
     }
 
@@ -123,7 +128,7 @@ final class OperatorClient {
         return end;
     }
 
-    HttpResponse<String> get(String path) throws IOException, InterruptedException {
+    public HttpResponse<String> get(String path) throws IOException, InterruptedException {
         return send("GET", path, "");
     }
 }

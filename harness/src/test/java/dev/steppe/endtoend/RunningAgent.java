@@ -68,9 +68,14 @@ final class RunningAgent {
 
     /** Makes it read its configuration again. */
     void hangUp() throws IOException, InterruptedException {
+        signal("HUP");
+    }
+
+    /** Sends a signal, such as {@code STOP}. */
+    void signal(String name) throws IOException, InterruptedException {
         assertEquals(
                 0,
-                new ProcessBuilder("kill", "-HUP", Long.toString(process.pid()))
+                new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
                         .start()
                         .waitFor());
     }

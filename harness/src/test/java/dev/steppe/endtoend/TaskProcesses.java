@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Finds the tasks of a test that run {@code sleep} as plain processes. */
-final class TaskProcesses {
+public final class TaskProcesses {
     private TaskProcesses() {}
 
     /** Those whose working directory is below {@code directory}. */
-    static List<ProcessHandle> in(Path directory) {
+    public static List<ProcessHandle> in(Path directory) {
         return ProcessHandle.allProcesses()
                 .filter(process -> isTask(Path.of("/proc", Long.toString(process.pid())), directory))
                 .toList();
