@@ -134,6 +134,7 @@ final class TemplateUpdateTest {
     @Test
     void changesSettleBeforeTheFileIsWritten() throws Exception {
         AllocationId id = run("cat local/word; exec sleep 600", ", 'Splay': 0, 'Wait': {'Min': '1h', 'Max': '2h'}");
+        fixture.await(id, ClientStatus.RUNNING);
         fixture.awaitOutput(id, "main", "W=one\n");
         change(id, "two");
         fixture.client().signal(id, "main", "SIGCONT").toCompletableFuture().get();
