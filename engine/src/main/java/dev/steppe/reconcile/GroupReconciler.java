@@ -155,11 +155,15 @@ final class GroupReconciler {
         destructive.sort(GroupAllocations.BY_ORDINAL);
     }
 
-    /** The number of canaries to place: only before a promotion, and if some allocation needs a destructive update. */
+    /**
+     * The number of canaries to place: only before a promotion, and if some allocation needs a destructive update. A
+     * deployment that waits for canaries gets them even if nothing is left to update, or it could never be promoted.
+     */
     private int missingCanaries() {
         int wanted = group.update().isNone() ? 0 : group.update().canary();
         boolean isPromoted = state != null && state.canaries().promoted();
-        if (wanted == 0 || destructive.isEmpty() || isPromoted) {
+        boolean areAwaited = isCanarying && deploymentContext.active() != null;
+        if (wanted == 0 || isPromoted || (destructive.isEmpty() && !areAwaited)) {
             return 0;
         }
         Set<AllocationId> there = new HashSet<>(groupAllocations.canaries.keySet());

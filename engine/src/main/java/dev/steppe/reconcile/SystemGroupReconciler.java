@@ -277,7 +277,10 @@ final class SystemGroupReconciler {
         return Math.max(0, group.update().maxParallel() - waitingCount);
     }
 
-    /** Whether only canaries of the current version may replace other allocations for now. */
+    /**
+     * Whether only canaries of the current version may replace other allocations for now. While the deployment waits
+     * for them, they are replaced and recounted even if nothing is left to update, or it could never be promoted.
+     */
     private boolean isCanarying() {
         Deployment.GroupState state = deploymentContext.groupState(group.name());
         boolean isPromoted = state != null && state.canaries().promoted();
@@ -287,7 +290,7 @@ final class SystemGroupReconciler {
                 && isDeployed
                 && !isPromoted
                 && job.version() != 0
-                && !destructive.isEmpty();
+                && (!destructive.isEmpty() || (state != null && state.canaries().isWaiting()));
     }
 
     /** The desired number of canaries: a percentage of the nodes involved, at most max_parallel. */
