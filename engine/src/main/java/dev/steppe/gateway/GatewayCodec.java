@@ -333,6 +333,7 @@ public final class GatewayCodec {
         } else if (response instanceof GatewayMessage.Proxy proxy) {
             ServerCodecs.putPlace(proxy.proxy(), writer.u8(PROXY).i64(proxy.requestId()));
             ServerCodecs.putPlaces(proxy.voters(), writer);
+            writer.flag(proxy.reachesLeader());
         } else if (response instanceof GatewayMessage.RelayedResponse relayed) {
             writer.u8(RELAYED_RESPONSE).i64(relayed.requestId());
             encodeResponse(relayed.response(), buffer);
@@ -528,7 +529,8 @@ public final class GatewayCodec {
             case API_ADDRESSES -> new GatewayMessage.ApiAddresses(requestId, reader.texts());
             case SERVERS -> new Servers(requestId, reader.i32(), ServerCodecs.takePlaces(reader));
             case PROXY ->
-                new GatewayMessage.Proxy(requestId, ServerCodecs.takePlace(reader), ServerCodecs.takePlaces(reader));
+                new GatewayMessage.Proxy(
+                        requestId, ServerCodecs.takePlace(reader), ServerCodecs.takePlaces(reader), reader.flag());
             case RELAYED_RESPONSE ->
                 new GatewayMessage.RelayedResponse(requestId, decodeResponse(relayedKind(), reader.i64(), buffer));
             default -> throw MalformedBytes.unsupported("no answer is of kind " + kind);

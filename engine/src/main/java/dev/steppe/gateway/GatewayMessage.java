@@ -398,10 +398,10 @@ public sealed interface GatewayMessage {
 
     /**
      * The response of a non-voting server to {@link FindServers}. Its client sends all requests there, and dials the
-     * {@code voters} only while it cannot.
+     * {@code voters} only while it cannot, or while the proxy reaches no leader.
      */
     @Internal
-    record Proxy(long requestId, ServerPlace proxy, List<ServerPlace> voters) implements Answer {
+    record Proxy(long requestId, ServerPlace proxy, List<ServerPlace> voters, boolean reachesLeader) implements Answer {
         /** Takes an ordered copy. */
         public Proxy {
             Required.value("Proxy.proxy", proxy);

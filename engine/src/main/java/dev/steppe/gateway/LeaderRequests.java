@@ -131,6 +131,11 @@ public final class LeaderRequests {
         return !links.isEmpty();
     }
 
+    /** Whether there is a link that a request for the leader would take; lets the route open it otherwise. */
+    public boolean canSend() {
+        return leader() != null;
+    }
+
     /** The server that last took a request, or was named as the leader since; -1 if there is none. */
     public int learnedLeaderId() {
         return learnedLeaderId;
@@ -277,6 +282,8 @@ public final class LeaderRequests {
                 learnedLeaderId = other.leaderId();
             } else if (response instanceof GatewayMessage.Servers servers) {
                 learnedLeaderId = servers.leaderId();
+            } else if (response instanceof GatewayMessage.Proxy proxy && !proxy.reachesLeader()) {
+                learnedLeaderId = learnedLeaderId == proxy.proxy().memberId() ? -1 : learnedLeaderId;
             } else if (link != null && !(response instanceof GatewayMessage.Busy)) {
                 learnedLeaderId = (int) link.peer().memberId();
             }

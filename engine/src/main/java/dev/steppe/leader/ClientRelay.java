@@ -76,6 +76,11 @@ final class ClientRelay {
         return true;
     }
 
+    /** Whether a request would be sent now. Opens the link to the leader if there is none. */
+    boolean reachesLeader() {
+        return requests.canSend();
+    }
+
     /** Sends a request of this server, also before it is a member. */
     void send(LongFunction<Ask> request, Consumer<Answer> onResponse) {
         requests.ask(request.apply(nextRequestId++), onResponse);

@@ -305,13 +305,13 @@ public final class LeaderAgent implements WakeableAgent {
     /** Clients use a non-voting server only if their configuration names it: it may be far from them. */
     private Answer servers(long requestId) {
         int ownId = raft.status().memberId();
-        boolean isProxy = activeRelay() != null;
+        ClientRelay active = activeRelay();
         List<GatewayMessage.ServerPlace> voters = members.places().stream()
                 .filter(place -> Tables.NON_VOTERS.stored(seen, place.memberId()) == null)
-                .filter(place -> !isProxy || place.memberId() != ownId)
+                .filter(place -> active == null || place.memberId() != ownId)
                 .toList();
-        return isProxy
-                ? new GatewayMessage.Proxy(requestId, members.placeOf(ownId), voters)
+        return active != null
+                ? new GatewayMessage.Proxy(requestId, members.placeOf(ownId), voters, active.reachesLeader())
                 : new GatewayMessage.Servers(requestId, leaderId, voters);
     }
 

@@ -26,7 +26,7 @@ final class RelayedMessagesTest {
     private static final String RELAYED = "c7" + "0100000000000000" + "0700000000000000" + "00";
     private static final String FIND_SERVERS = "28" + "0200000000000000";
     private static final ServerPlace SITE = new ServerPlace(4, List.of());
-    private static final Proxy PROXY = new Proxy(1, SITE, List.of(new ServerPlace(1, List.of())));
+    private static final Proxy PROXY = new Proxy(1, SITE, List.of(new ServerPlace(1, List.of())), true);
 
     private final GatewayCodec codec = new GatewayCodec();
 
@@ -46,7 +46,7 @@ final class RelayedMessagesTest {
     void keepTheirBytes() throws MalformedBytes {
         assertGolden("01" + RELAYED + FIND_SERVERS, new Relayed(1, 7, false, new FindServers(2)));
         assertGolden("01c8" + "0100000000000000" + "0d0200000000000000", new RelayedResponse(1, new Busy(2)));
-        assertGolden("01c9" + "0100000000000000" + "0400000000" + "02" + "0100000000", PROXY);
+        assertGolden("01c9" + "0100000000000000" + "0400000000" + "02" + "0100000000" + "01", PROXY);
     }
 
     @Test

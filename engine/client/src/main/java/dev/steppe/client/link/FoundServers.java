@@ -3,6 +3,7 @@ package dev.steppe.client.link;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.FindServers;
 import dev.steppe.gateway.GatewayMessage.Proxy;
+import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.ServerPlace;
 import dev.steppe.gateway.GatewayMessage.Servers;
 import dev.steppe.gateway.LeaderRequests;
@@ -22,16 +23,18 @@ import java.util.function.Predicate;
 
 /**
  * Asks the servers of a region for each other, and keeps a link to each that no configured address leads to. While a
- * configured address leads to a non-voting server, that proxy is the only server dialled. Owned by the thread of the
- * {@link GatewayClient}.
+ * configured address leads to a non-voting server, and that proxy reaches the leader, no other server is dialled. Owned
+ * by the thread of the {@link GatewayClient}.
  */
 final class FoundServers {
     private static final long REPEAT_MS = 30_000;
     /** While there is no link to the leader. */
     private static final long REPEAT_MISSING_MS = 250;
 
-    /** How long a proxy may be away, as for a restart, before the other servers are dialled. */
+    /** How long a proxy may be of no use, as during a restart or an election, before the other servers are dialled. */
     private static final long PROXY_WAIT_MS = 3_000;
+    /** How often a proxy reports whether it reaches the leader. */
+    private static final long PROXY_CHECK_MS = 2_000;
 
     private static final int NONE = -1;
 
@@ -53,6 +56,10 @@ final class FoundServers {
     /** Servers with a new link, which have yet to be asked whether they are proxies. */
     private final ArrayDeque<Integer> unidentified = new ArrayDeque<>();
 
+    /** The proxies whose next report is requested at {@link #checkDueMs}. */
+    private final ArrayDeque<Integer> unchecked = new ArrayDeque<>();
+
+    private long checkDueMs;
     private int proxyId = NONE;
     /** The voters as the proxy has named them, and when they are dialled. */
     private List<ServerPlace> fallback = List.of();
@@ -99,7 +106,7 @@ final class FoundServers {
                         transport.dialPatiently(address, PeerPolicy.sameRegionServers(), new UnknownServer(listener))));
     }
 
-    /** The server that takes all requests; -1 if there is no link to a proxy. */
+    /** The server that takes all requests; -1 if no proxy leads to the leader. */
     int proxyId() {
         return proxyId;
     }
@@ -130,10 +137,14 @@ final class FoundServers {
             dial(fallback);
         }
         while (!unidentified.isEmpty()) {
-            int memberId = unidentified.removeFirst();
             requestedMs = nowMs;
-            requests.askMember(
-                    memberId, new FindServers(requestIds.getAsLong()), response -> onResponse(memberId, response));
+            identify(unidentified.removeFirst());
+        }
+        if (nowMs >= checkDueMs) {
+            checkDueMs = nowMs + PROXY_CHECK_MS;
+            while (!unchecked.isEmpty()) {
+                identify(unchecked.removeFirst());
+            }
         }
         // A proxy that responds like a follower has been removed, and names the voters when it is asked.
         boolean isMissing = proxyId == NONE ? requests.isLeaderMissing() : requests.learnedLeaderId() != proxyId;
@@ -150,10 +161,20 @@ final class FoundServers {
         return 1;
     }
 
+    private void identify(int memberId) {
+        requests.askMember(memberId, new FindServers(requestIds.getAsLong()), response -> {
+            boolean mayBeProxy = !(response instanceof Servers || response instanceof Refused);
+            if (mayBeProxy && configured.containsKey(memberId) && !unchecked.contains(memberId)) {
+                unchecked.add(memberId);
+            }
+            onResponse(memberId, response);
+        });
+    }
+
     /** {@code memberId} has responded; -1 = any server. */
     private void onResponse(int memberId, Answer response) {
         if (response instanceof Proxy proxy) {
-            stayWith(proxy);
+            onProxy(proxy);
         } else if (response instanceof Servers servers
                 && !servers.servers().isEmpty()
                 && (proxyId == NONE || proxyId == memberId)) {
@@ -163,16 +184,23 @@ final class FoundServers {
         }
     }
 
-    private void stayWith(Proxy proxy) {
+    private void onProxy(Proxy proxy) {
         int memberId = proxy.proxy().memberId();
         Configured own = configured.get(memberId);
         if (own == null || (proxyId != NONE && proxyId != memberId)) {
             return;
         }
         fallback = proxy.voters();
-        if (proxyId == memberId) {
-            return;
+        if (!proxy.reachesLeader()) {
+            // Once the voters are dialled, they name each other: the list of a proxy that is cut off may be older.
+            isProxyLost |= proxyId == memberId || (known.isEmpty() && fallbackDueMs == Long.MAX_VALUE);
+            proxyId = NONE;
+        } else if (proxyId != memberId) {
+            stayWith(memberId, own);
         }
+    }
+
+    private void stayWith(int memberId, Configured own) {
         proxyId = memberId;
         isProxyLost = false;
         fallbackDueMs = Long.MAX_VALUE;

@@ -7,6 +7,7 @@ import dev.steppe.gateway.GatewayCodec;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.FindServers;
 import dev.steppe.gateway.GatewayMessage.NotLeader;
 import dev.steppe.gateway.GatewayMessage.Proxy;
@@ -33,8 +34,10 @@ final class FoundServersTest {
 
     private final MemoryNetwork network = new MemoryNetwork(1_000, 100_000);
     private final List<Long> acceptingIds = new ArrayList<>();
+    private final List<Integer> linkedIds = new ArrayList<>();
     private long nowNs;
     private boolean isProxyRemoved;
+    private boolean isProxyCutOff;
 
     /** Accepts requests with its own id as the index. */
     private final class Server implements LinkListener {
@@ -49,7 +52,11 @@ final class FoundServersTest {
             long id = request.requestId();
             boolean isRelaying = place.equals(PROXY) && !isProxyRemoved;
             if (request instanceof FindServers) {
-                return isRelaying ? new Proxy(id, PROXY, List.of(LEADER)) : new Servers(id, -1, List.of(LEADER));
+                return isRelaying
+                        ? new Proxy(id, PROXY, List.of(LEADER), !isProxyCutOff)
+                        : new Servers(id, -1, List.of(LEADER));
+            } else if (isRelaying && isProxyCutOff) {
+                return new Busy(id);
             }
             return isRelaying || place.equals(LEADER) ? new Accepted(id, place.memberId(), -1) : new NotLeader(id, -1);
         }
@@ -66,7 +73,9 @@ final class FoundServersTest {
         }
 
         @Override
-        public void onUp(Link link) {}
+        public void onUp(Link link) {
+            linkedIds.add(place.memberId());
+        }
 
         @Override
         public void onDown(Link link, LinkDown reason) {}
@@ -75,9 +84,7 @@ final class FoundServersTest {
         public void onRefused(String address, String message) {}
     }
 
-    /** Otherwise the nodes of a site would miss their heartbeats when an operator removes its proxy. */
-    @Test
-    void turnsToTheVotersWithinASecondOnceItsProxyIsRemoved() throws Exception {
+    private GatewayClient start() throws Exception {
         for (ServerPlace place : List.of(LEADER, PROXY)) {
             network.join(new PeerIdentity(1, "eu", PeerRole.SERVER, place.memberId(), 1))
                     .listen(place.addresses().get(0), PeerPolicy.sameRegion(), new Server(place));
@@ -85,17 +92,66 @@ final class FoundServersTest {
         PeerIdentity self = new PeerIdentity(1, "eu", PeerRole.CLIENT, 7, 1);
         GatewayClient client = GatewayClient.of("farm", List.of("proxy"), network.join(self), () -> nowNs, 60_000);
         client.onStart();
+        return client;
+    }
 
-        requestForASecond(client);
+    /** Otherwise the nodes of a site would miss their heartbeats when an operator removes its proxy. */
+    @Test
+    void turnsToTheVotersWithinASecondOnceItsProxyIsRemoved() throws Exception {
+        GatewayClient client = start();
+
+        request(client, 1);
         isProxyRemoved = true;
-        requestForASecond(client);
+        request(client, 1);
 
         assertEquals(List.of(2L, 1L), acceptingIds);
     }
 
-    private void requestForASecond(GatewayClient client) {
+    @Test
+    void usesTheVotersOnlyWhileItsProxyReachesNoLeader() throws Exception {
+        GatewayClient client = start();
+        request(client, 1);
+
+        isProxyCutOff = true;
+        for (int i = 0; i < 10; i++) {
+            request(client, 6);
+        }
+        isProxyCutOff = false;
+        pass(client, 3);
+        request(client, 1);
+
+        assertEquals(List.of(2L, 1L, 1L, 1L, 1L, 1L, 1L, 1L, 1L, 1L, 1L, 2L), acceptingIds);
+    }
+
+    @Test
+    void findsTheVotersThroughAProxyThatIsCutOffFromTheStart() throws Exception {
+        isProxyCutOff = true;
+        request(start(), 4);
+        assertEquals(List.of(1L), acceptingIds);
+    }
+
+    /** Otherwise all clients of all sites would connect to the voters at each election. */
+    @Test
+    void staysWithItsProxyDuringAnElection() throws Exception {
+        GatewayClient client = start();
+        pass(client, 1);
+
+        isProxyCutOff = true;
+        request(client, 2);
+        isProxyCutOff = false;
+        pass(client, 5);
+
+        assertEquals(List.of(2L), acceptingIds);
+        assertEquals(List.of(2), linkedIds);
+    }
+
+    private void request(GatewayClient client, int seconds) {
         client.request(GatewayMessage.Read::new, response -> acceptingIds.add(((Accepted) response).index()));
-        for (int step = 0; step < 100; step++) {
+        pass(client, seconds);
+    }
+
+    private void pass(GatewayClient client, int seconds) {
+        for (int step = 0; step < 100 * seconds; step++) {
             nowNs += TimeUnit.MILLISECONDS.toNanos(10);
             network.deliverAll(100);
             client.doWork();
