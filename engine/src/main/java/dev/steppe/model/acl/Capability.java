@@ -142,17 +142,10 @@ public enum Capability {
 
     /** What {@code policy = LEVEL} grants in a block; null if the block has no such level. */
     static @Nullable Set<Capability> ofLevel(Scope scope, String level) {
+        if (scope == Scope.NAMESPACE) {
+            return ofNamespaceLevel(level);
+        }
         return switch (scope.word() + " " + level) {
-            case "namespace read" -> EnumSet.range(LIST_JOBS, HOST_VOLUME_READ);
-            case "namespace write" -> EnumSet.range(LIST_JOBS, HOST_VOLUME_CREATE);
-            case "namespace scale" ->
-                EnumSet.of(
-                        LIST_SCALING_POLICIES,
-                        READ_SCALING_POLICY,
-                        READ_JOB_SCALING,
-                        SCALE_JOB,
-                        READ_JOB,
-                        SUBMIT_RECOMMENDATION);
             case "node_pool read" -> EnumSet.of(NODE_POOL_READ);
             case "node_pool write" -> EnumSet.of(NODE_POOL_DELETE, NODE_POOL_READ, NODE_POOL_WRITE);
             case "host_volume read" -> EnumSet.of(MOUNT_READONLY);
@@ -182,6 +175,53 @@ public enum Capability {
         };
     }
 
+    private static @Nullable Set<Capability> ofNamespaceLevel(String level) {
+        return switch (level) {
+            case "read" ->
+                EnumSet.of(
+                        LIST_JOBS,
+                        PARSE_JOB,
+                        READ_JOB,
+                        CSI_LIST_VOLUME,
+                        CSI_READ_VOLUME,
+                        READ_JOB_SCALING,
+                        LIST_SCALING_POLICIES,
+                        READ_SCALING_POLICY,
+                        HOST_VOLUME_READ);
+            case "write" ->
+                EnumSet.of(
+                        LIST_JOBS,
+                        PARSE_JOB,
+                        READ_JOB,
+                        CSI_LIST_VOLUME,
+                        CSI_READ_VOLUME,
+                        READ_JOB_SCALING,
+                        LIST_SCALING_POLICIES,
+                        READ_SCALING_POLICY,
+                        HOST_VOLUME_READ,
+                        SCALE_JOB,
+                        SUBMIT_JOB,
+                        DISPATCH_JOB,
+                        READ_LOGS,
+                        READ_FS,
+                        ALLOC_EXEC,
+                        ALLOC_LIFECYCLE,
+                        CSI_MOUNT_VOLUME,
+                        CSI_WRITE_VOLUME,
+                        SUBMIT_RECOMMENDATION,
+                        HOST_VOLUME_CREATE);
+            case "scale" ->
+                EnumSet.of(
+                        LIST_SCALING_POLICIES,
+                        READ_SCALING_POLICY,
+                        READ_JOB_SCALING,
+                        SCALE_JOB,
+                        READ_JOB,
+                        SUBMIT_RECOMMENDATION);
+            default -> null;
+        };
+    }
+
     /** The capabilities that come with this one, and that a policy shows when it is read. */
     Set<Capability> included() {
         return switch (this) {
@@ -197,7 +237,26 @@ public enum Capability {
     /** The narrower capabilities whose requests this one allows as well. */
     Set<Capability> parts() {
         return switch (this) {
-            case SUBMIT_JOB -> EnumSet.range(REGISTER_JOB, DELETE_SERVICE_REGISTRATION);
+            case SUBMIT_JOB ->
+                EnumSet.of(
+                        REGISTER_JOB,
+                        REVERT_JOB,
+                        DEREGISTER_JOB,
+                        PURGE_JOB,
+                        EVALUATE_JOB,
+                        PLAN_JOB,
+                        TAG_JOB_VERSION,
+                        STABLE_JOB,
+                        FAIL_DEPLOYMENT,
+                        PAUSE_DEPLOYMENT,
+                        PROMOTE_DEPLOYMENT,
+                        UNBLOCK_DEPLOYMENT,
+                        CANCEL_DEPLOYMENT,
+                        SET_ALLOC_HEALTH_DEPLOYMENT,
+                        GC_ALLOCATION,
+                        PAUSE_ALLOCATION,
+                        FORCE_PERIODIC_JOB,
+                        DELETE_SERVICE_REGISTRATION);
             case DISPATCH_JOB -> EnumSet.of(FORCE_PERIODIC_JOB);
             case MOUNT_READWRITE -> EnumSet.of(MOUNT_READONLY);
             default -> EnumSet.noneOf(Capability.class);
