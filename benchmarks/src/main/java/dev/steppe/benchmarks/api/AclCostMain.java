@@ -19,11 +19,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Measures what ACLs cost reads and submissions. Two servers run in this JVM, so that both use the same compiled code:
@@ -52,6 +52,12 @@ public final class AclCostMain {
     private final Client guarded;
 
     private record Request(String method, String path, String body) {}
+
+    /** What one request of a turn has cost on average. */
+    private record Cost(double processorUs, double elapsedUs, double allocatedBytes) {}
+
+    /** Two turns, one right after the other; the server that begins alternates. */
+    private record Pair(Cost without, Cost with) {}
 
     private AclCostMain(Client plain, Client guarded) {
         this.plain = plain;
@@ -116,41 +122,53 @@ public final class AclCostMain {
     }
 
     private void compare(String name, int count, IntFunction<Request> request) throws IOException {
-        double[] timeRatios = new double[TURNS];
-        Usage without = Usage.NONE;
-        Usage with = Usage.NONE;
+        List<Pair> pairs = new ArrayList<>();
         for (int turn = -WARMUP_TURNS; turn < TURNS; turn++) {
             int firstNumber = (turn + WARMUP_TURNS) * count;
             boolean isPlainFirst = turn % 2 == 0;
-            Usage first = measure(isPlainFirst ? plain : guarded, firstNumber, count, request);
-            Usage second = measure(isPlainFirst ? guarded : plain, firstNumber, count, request);
+            Cost first = measure(isPlainFirst ? plain : guarded, firstNumber, count, request);
+            Cost second = measure(isPlainFirst ? guarded : plain, firstNumber, count, request);
             if (turn >= 0) {
-                Usage off = isPlainFirst ? first : second;
-                Usage on = isPlainFirst ? second : first;
-                timeRatios[turn] = (double) on.processorNs() / off.processorNs();
-                without = without.plus(off);
-                with = with.plus(on);
+                pairs.add(isPlainFirst ? new Pair(first, second) : new Pair(second, first));
             }
         }
-        Arrays.sort(timeRatios);
-        System.out.printf(
-                Locale.ROOT,
-                "%s: without ACLs %.1f us and %,d bytes; with them, time x %.3f (quartiles %.3f, %.3f), bytes x %.3f%n",
-                name,
-                without.processorNs() / 1e3 / (TURNS * count),
-                without.allocatedBytes() / (TURNS * (long) count),
-                timeRatios[TURNS / 2],
-                timeRatios[TURNS / 4],
-                timeRatios[3 * TURNS / 4],
-                (double) with.allocatedBytes() / without.allocatedBytes());
+        System.out.println(name);
+        report("processor time, us", pairs, Cost::processorUs);
+        report("elapsed time, us", pairs, Cost::elapsedUs);
+        report("allocated bytes", pairs, Cost::allocatedBytes);
     }
 
-    private Usage measure(Client client, int firstNumber, int count, IntFunction<Request> request) throws IOException {
+    /** Prints the median for one request on each side, and the quartiles of the ratios within the pairs. */
+    private static void report(String name, List<Pair> pairs, ToDoubleFunction<Cost> figure) {
+        double[] without = sorted(pairs, pair -> figure.applyAsDouble(pair.without()));
+        double[] with = sorted(pairs, pair -> figure.applyAsDouble(pair.with()));
+        double[] ratios =
+                sorted(pairs, pair -> figure.applyAsDouble(pair.with()) / figure.applyAsDouble(pair.without()));
+        System.out.printf(
+                Locale.ROOT,
+                "  %-18s %,9.1f without ACLs, %,9.1f with them: x %.3f (quartiles %.3f, %.3f)%n",
+                name,
+                without[TURNS / 2],
+                with[TURNS / 2],
+                ratios[TURNS / 2],
+                ratios[TURNS / 4],
+                ratios[3 * TURNS / 4]);
+    }
+
+    private static double[] sorted(List<Pair> pairs, ToDoubleFunction<Pair> figure) {
+        return pairs.stream().mapToDouble(figure).sorted().toArray();
+    }
+
+    private Cost measure(Client client, int firstNumber, int count, IntFunction<Request> request) throws IOException {
         Usage before = usageOfApi();
+        long startNs = System.nanoTime();
         for (int i = 0; i < count; i += CONNECTIONS) {
             client.sendOnAll(firstNumber + i, request);
         }
-        return usageOfApi().since(before);
+        long elapsedNs = System.nanoTime() - startNs;
+        Usage used = usageOfApi().since(before);
+        return new Cost(
+                used.processorNs() / 1e3 / count, elapsedNs / 1e3 / count, (double) used.allocatedBytes() / count);
     }
 
     private Usage usageOfApi() {
