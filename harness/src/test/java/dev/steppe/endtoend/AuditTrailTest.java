@@ -81,6 +81,7 @@ final class AuditTrailTest {
             secret = token.path("SecretID").asText();
             accessor = token.path("AccessorID").asText();
             send(200, ROOT, "POST", "/v1/jobs", JOB);
+            send(400, ROOT, "POST", "/v1/jobs", JOB.replace("'ID': 'web'", "'ID': 'decoy', 'id': 'web'"));
             send(200, ROOT, "PUT", "/v1/var/db", "{'Items': {'Name': 'hunter2'}}");
             send(200, ROOT, "GET", "/v1/var/db", "");
             send(200, ROOT, "PUT", "/v1/job/web/plan", JOB);
@@ -109,6 +110,7 @@ final class AuditTrailTest {
                 List.of(
                         "Bootstrap Token PUT /v1/acl/token {'Name':'joe'} accepted",
                         "Bootstrap Token PUT /v1/jobs {'Job.ID':'web'} accepted",
+                        "Bootstrap Token PUT /v1/jobs {'Job.ID':'decoy','repeated':'Job.ID'} refused",
                         "Bootstrap Token PUT /v1/var/{variable} {'variable':'db'} accepted",
                         "joe DELETE /v1/job/{job} {'job':'web','purge':'true'} denied",
                         "joe GET /v1/var/{variable} {'variable':'db'} stage denied",

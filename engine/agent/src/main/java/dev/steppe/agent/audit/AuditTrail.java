@@ -98,16 +98,26 @@ public final class AuditTrail {
                 var unused = log.append(Stage.COMPLETED, completed);
             }
         });
+        Consumer<Exchange> next = unlessAmbiguous(names, handler);
         if (!hasBothLines) {
-            handler.accept(audited);
+            next.accept(audited);
             return;
         }
         CompletableFuture<Boolean> isWritten = log.append(Stage.RECEIVED, received);
         if (log.isEnforced()) {
-            var unused = isWritten.thenAccept(written -> resume(written, audited, executor, handler));
+            var unused = isWritten.thenAccept(written -> resume(written, audited, executor, next));
         } else {
-            handler.accept(audited);
+            next.accept(audited);
         }
+    }
+
+    /** Otherwise the line could name one object, and the route change another. */
+    private static Consumer<Exchange> unlessAmbiguous(Map<String, String> names, Consumer<Exchange> handler) {
+        String repeated = names.get(ObjectNames.REPEATED);
+        return repeated == null
+                ? handler
+                : exchange -> exchange.respond(
+                        Response.text(BAD_REQUEST, "the body has the field " + repeated + " twice: leave one out"));
     }
 
     /** Without ACLs, every caller is an operator. */

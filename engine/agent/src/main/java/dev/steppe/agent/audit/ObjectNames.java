@@ -7,18 +7,24 @@ import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.routing.InputCheck;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Picks the names of objects out of requests and responses. Only listed parameters and fields are taken, since any
  * other may hold a secret: the command of an exec, the items of a variable, the environment of a job. Stateless.
  */
 final class ObjectNames {
-    private static final int NAMES_MAX = 32;
+    /** Names a field that the body has twice. Which of the two counts depends on the route. */
+    static final String REPEATED = "repeated";
+
+    /** Names that are taken from one list. Lists alone are cut, so that no padding displaces another name. */
+    private static final int LISTED_MAX = 32;
 
     private static final List<String> PARAMETERS = List.of(
             "region",
@@ -34,21 +40,18 @@ final class ObjectNames {
             "purge",
             "global");
 
-    /** In small letters, as the routes ignore case. */
-    private static final Set<String> FIELDS = Set.of(
-            "id",
-            "name",
-            "namespace",
-            "region",
-            "accessorid",
-            "nodeid",
-            "taskname",
-            "evalid",
-            "evalids",
-            "dispatchedjobid");
+    /** The fields that name an object. */
+    private static final List<String> FIELDS = List.of(
+            "ID", "Name", "Namespace", "Region", "AccessorID", "NodeID", "TaskName", "EvalID", "DispatchedJobID");
 
     /** The fields at the top of a body whose own fields name the object. */
-    private static final Set<String> ENVELOPES = Set.of("job", "volume", "volumes", "token", "onetimetoken");
+    private static final List<String> ENVELOPES = List.of("Job", "Volume", "Token", "OneTimeToken");
+
+    private static final String EVALUATIONS = "EvalIDs";
+    private static final String VOLUMES = "Volumes";
+    private static final List<String> TOP_FIELDS = Stream.of(FIELDS, ENVELOPES, List.of(EVALUATIONS, VOLUMES))
+            .flatMap(List::stream)
+            .toList();
 
     private ObjectNames() {}
 
@@ -60,11 +63,14 @@ final class ObjectNames {
         } catch (RequestRefused malformed) {
             return names; // The request is refused for the same reason.
         }
-        of(body).forEach(names::putIfAbsent);
+        names.putAll(of(body));
         return names;
     }
 
-    /** By their paths, such as {@code Job.ID}; of a malformed body, those before the fault. */
+    /**
+     * By their paths, such as {@code Job.ID}, however the body spells them; of a malformed body, those before the
+     * fault.
+     */
     static Map<String, String> of(Content body) {
         Map<String, String> names = new LinkedHashMap<>();
         try (JsonParser parser = InputCheck.JSON.createParser(body.bytes())) {
@@ -78,33 +84,56 @@ final class ObjectNames {
     }
 
     private static void readObject(JsonParser parser, String prefix, Map<String, String> names) throws IOException {
+        Set<String> seen = new HashSet<>(); // look-up only
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String field = parser.currentName();
-            String word = field.toLowerCase(Locale.ROOT);
-            boolean isEnvelope = prefix.isEmpty() && ENVELOPES.contains(word);
-            JsonToken start = parser.nextToken();
-            if (!isEnvelope && !FIELDS.contains(word)) {
+            String field = find(prefix.isEmpty() ? TOP_FIELDS : FIELDS, parser.currentName());
+            parser.nextToken();
+            if (field == null) {
                 parser.skipChildren();
-            } else if (start == JsonToken.START_ARRAY) {
-                for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
-                    readValue(parser, prefix + field + "[" + i + "]", isEnvelope, names);
-                }
+            } else if (!seen.add(field)) {
+                names.put(REPEATED, prefix + field);
+                parser.skipChildren();
+            } else if (field.equals(EVALUATIONS) || field.equals(VOLUMES)) {
+                readList(parser, field, names);
             } else {
-                readValue(parser, prefix + field, isEnvelope, names);
+                readValue(parser, prefix + field, ENVELOPES.contains(field), names);
+            }
+        }
+    }
+
+    /** Ignores case in the same way as the routes. */
+    private static @Nullable String find(List<String> fields, String written) {
+        return fields.stream().filter(written::equalsIgnoreCase).findFirst().orElse(null);
+    }
+
+    private static void readList(JsonParser parser, String field, Map<String, String> names) throws IOException {
+        if (!parser.hasToken(JsonToken.START_ARRAY)) {
+            parser.skipChildren();
+            return;
+        }
+        int sizeMax = names.size() + LISTED_MAX;
+        for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
+            if (names.size() < sizeMax) {
+                readValue(parser, field + "[" + i + "]", field.equals(VOLUMES), names);
+            } else {
+                names.put("more", "omitted");
+                parser.skipChildren();
             }
         }
     }
 
     private static void readValue(JsonParser parser, String path, boolean isEnvelope, Map<String, String> names)
             throws IOException {
-        if (isEnvelope && parser.hasToken(JsonToken.START_OBJECT)) {
+        JsonToken value = parser.currentToken();
+        if (isEnvelope && value == JsonToken.START_OBJECT) {
             readObject(parser, path + ".", names);
-        } else if (isEnvelope || !parser.hasToken(JsonToken.VALUE_STRING) || parser.getTextLength() == 0) {
-            parser.skipChildren();
-        } else if (names.size() < NAMES_MAX || names.containsKey(path)) {
+        } else if (!isEnvelope
+                && value.isScalarValue()
+                && value != JsonToken.VALUE_NULL
+                && parser.getTextLength() > 0) {
             names.put(path, parser.getText());
         } else {
-            names.put("more", "omitted");
+            parser.skipChildren();
         }
     }
 }

@@ -143,8 +143,18 @@ final class AuditLogTest {
                  "job": {"id": "web", "Meta": {"ID": "s"}, "Job": {"ID": "s"}}, "Volumes": [{"ID": "v", "Secrets": "s"}],
                  "EvalIDs": ["e"], "Region": "", "Namespace": "cut""";
         assertEquals(
-                Map.of("id", "a", "task", "t", "job.id", "web", "Volumes[0].ID", "v", "EvalIDs[0]", "e"),
+                Map.of("id", "a", "task", "t", "Job.ID", "web", "Volumes[0].ID", "v", "EvalIDs[0]", "e"),
                 ObjectNames.of(Map.of("id", "a"), "task=t&command=s&id=other", Content.of(body)));
         assertEquals(Map.of(), ObjectNames.of(Map.of(), "task=%", Content.of("{\"EvalIDs\": [")));
+    }
+
+    @Test
+    void noPaddingOrSpellingHidesAName() {
+        String body = "{'Volumes': [" + "{'ID': '0s'}, ".repeat(100) + "], 'Name': [" + "'0s', ".repeat(100)
+                + "], 'EvalIDs': ['e'], 'Job': {'\u0131d': 7}, 'id': 'real'}";
+        Map<String, String> names = ObjectNames.of(Map.of(), "id=0", Content.of(body.replace('\'', '"')));
+        assertEquals(32, Collections.frequency(names.values(), "0s"));
+        names.values().removeIf("0s"::equals);
+        assertEquals(Map.of("id", "0", "more", "omitted", "EvalIDs[0]", "e", "Job.ID", "7", "ID", "real"), names);
     }
 }
