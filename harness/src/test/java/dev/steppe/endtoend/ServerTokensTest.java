@@ -2,6 +2,7 @@ package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -90,8 +91,7 @@ final class ServerTokensTest {
         Eventually.passes(
                 () -> send(leader, 200, "", "PUT", "/v1/acl/bootstrap", "{'BootstrapSecret': '" + ROOT + "'}"));
         manage("PUT", "/v1/namespace", "{'Name': 'hidden'}");
-        Command node = new Command.RegisterNodes(List.of(Node.of("n1", "dc1", new Resources(1_000, 1_000, 1_000))));
-        server.request(id -> new GatewayMessage.Propose(id, node)).get();
+        registerNode(Map.of());
         manage("PUT", "/v1/jobs", JOB.formatted("hidden", 10));
     }
 
@@ -99,6 +99,15 @@ final class ServerTokensTest {
     static void stop() {
         APIS.forEach(ApiServer::close);
         servers.close();
+    }
+
+    private static void registerNode(Map<String, String> attributes) throws Exception {
+        Node node = Node.of("n1", "dc1", new Resources(1_000, 1_000, 1_000)).toBuilder()
+                .attributes(new TreeMap<>(attributes))
+                .build();
+        server.request(id -> new GatewayMessage.Propose(id, new Command.RegisterNodes(List.of(node))))
+                .get();
+        Eventually.equal(attributes, () -> server.view().nodeAt(0).node().attributes());
     }
 
     private static RegionAccess access(RegionAccess.Places places) {
@@ -237,6 +246,41 @@ final class ServerTokensTest {
                 () -> manage("PUT", "/v1/job/web/plan", job).toString().contains("hidden"));
         Reply plan = send(leader, 200, secret, "PUT", "/v1/job/web/plan", job);
         assertFalse(plan.text().contains("hidden"), plan.text());
+    }
+
+    @Test
+    void aCommandOnANodeThatCannotIsolateNeedsTheRightToTheNode() throws Exception {
+        String confined = clientToken("exec", "namespace '*' { capabilities = ['alloc-exec'] }");
+        String free = clientToken("node-exec", "namespace '*' { capabilities = ['alloc-exec', 'alloc-node-exec'] }");
+        JsonNode allocations = Eventually.value(
+                () -> manage("GET", "/v1/job/web/allocations?namespace=hidden", ""), rows -> !rows.isEmpty());
+        String path = "/v1/client/allocation/" + allocations.at("/0/ID").asText() + "/exec";
+        int admitted = leader.send("GET", path, "", "X-Nomad-Token", ROOT).status(); // The node has no client.
+        assertNotEquals(403, admitted);
+        registerNode(Map.of("driver.exec.isolated", "true"));
+        send(leader, admitted, confined, "GET", path, "");
+        registerNode(Map.of("driver.exec.isolated", "false"));
+        send(leader, 403, confined, "GET", path, "");
+        send(leader, admitted, free, "GET", path, "");
+    }
+
+    @Test
+    void aTokenRegistersNoDirectoryThatItsJobsCouldNotReachAnyway() throws Exception {
+        String secret = clientToken("register", "namespace '*' { capabilities = ['host-volume-register'] }");
+        manage("PUT", "/v1/namespace", "{'Name': 'tame', 'Capabilities': {'DisabledTaskDrivers': ['raw_exec']}}");
+        String path = "/v1/volume/host/register";
+        String volume = "{'Volume': {'ID': 'ID', 'Name': 'ID', 'Namespace': '%s', 'HostPath': '%s', 'NodeID': '"
+                + manage("GET", "/v1/nodes", "").at("/0/ID").asText() + "'}}";
+        String first = volume.replace(": 'ID'", ": 'first'");
+        String second = volume.replace(": 'ID'", ": 'second'");
+        registerNode(Map.of());
+        manage("PUT", path, first.formatted("hidden", "/volumes/first"));
+        send(leader, 403, secret, "PUT", path, second.formatted("default", "/volumes/first"));
+        send(leader, 403, secret, "PUT", path, first.formatted("hidden", "/volumes/other"));
+        send(leader, 200, secret, "PUT", path, first.formatted("hidden", "/volumes/first"));
+        registerNode(Map.of("driver.raw_exec", "1"));
+        send(leader, 403, secret, "PUT", path, second.formatted("tame", "/volumes/first"));
+        send(leader, 200, secret, "PUT", path, second.formatted("default", "/volumes/first"));
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateView;
@@ -84,6 +85,13 @@ record ClientAccess(
     public @Nullable String namespaceOf(AllocationId id) {
         AssignedAllocation allocation = machine.runtime().findAssigned(id);
         return allocation == null ? null : allocation.slot().job().namespace();
+    }
+
+    @Override
+    public @Nullable Node nodeOf(AllocationId id) {
+        return machine.runtime().findAssigned(id) == null
+                ? null
+                : machine.runtime().node();
     }
 
     @Override

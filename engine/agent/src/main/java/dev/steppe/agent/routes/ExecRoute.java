@@ -22,6 +22,7 @@ import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.jobspec.TaskAction;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
@@ -45,8 +46,12 @@ final class ExecRoute {
 
     private static final int THREAD_IDLE_SECONDS = 10;
 
-    /** A command beside a task of any other driver may run as the client does, on the whole machine. */
-    private static final Set<String> CONFINING_DRIVERS = Set.of("exec", "java", "qemu", "docker", "podman");
+    private static final Set<String> CONTAINER_DRIVERS = Set.of("docker", "podman");
+
+    /**
+     * These confine a task only on a node that can isolate. With any other driver, a command sees the whole machine.
+     */
+    private static final Set<String> ISOLATING_DRIVERS = Set.of("exec", "java", "qemu");
 
     private final Semaphore free = new Semaphore(COMMANDS_MAX);
     /** A thread for each command that is being written to. */
@@ -92,12 +97,23 @@ final class ExecRoute {
     /** Whether the task that the request names is confined; all tasks must be if it names none. */
     private static boolean isConfined(Call call, String allocation) {
         AllocationId id = call.region().ids().allocation(allocation);
-        TaskGroup group = id == null ? null : call.region().access().groupOf(id);
+        if (id == null) {
+            return false;
+        }
+        TaskGroup group = call.region().access().groupOf(id);
+        Node node = call.region().access().nodeOf(id);
         String name = call.query().text("task");
         return group != null
+                && node != null
                 && group.tasks().stream()
                         .filter(task -> name.isEmpty() || name.equals(task.name()))
-                        .allMatch(task -> CONFINING_DRIVERS.contains(task.driver()));
+                        .allMatch(task -> confines(task.driver(), node));
+    }
+
+    private static boolean confines(String driver, Node node) {
+        return CONTAINER_DRIVERS.contains(driver)
+                || (ISOLATING_DRIVERS.contains(driver)
+                        && "true".equals(node.attributes().get("driver." + driver + ".isolated")));
     }
 
     /** The action is that of the version which the allocation runs, so only its client looks it up. */

@@ -1,6 +1,7 @@
 package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.AllocationWriter;
@@ -23,6 +24,7 @@ import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.Namespaces;
+import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.VolumeDetails;
 import dev.steppe.model.acl.Capability;
@@ -357,12 +359,35 @@ final class VolumeRoutes {
 
     private static CompletionStage<Written> register(Call call) {
         Description wanted = wanted(call);
-        NodeRow node = named(wanted, call.region().feed().state());
+        RegionState state = call.region().feed().state();
+        NodeRow node = named(wanted, state);
         String path = wanted.text("HostPath");
         if (!path.startsWith("/")) {
             throw Description.refusal("HostPath must name a directory of the node, from / on");
         }
+        String namespace = namespace(call, wanted);
+        Volume known = state.view().volume(namespace, wanted.text("ID"));
+        boolean keepsDirectory = known != null
+                && known.where().equals(node.node().id())
+                && details(known, state).hostPath().equals(path);
+        if (!call.rights().isManagement() && !keepsDirectory && !runsRawExec(namespace, node, state)) {
+            throw new RequestRefused(
+                    FORBIDDEN,
+                    "Permission denied: namespace " + namespace + " cannot use raw_exec on node "
+                            + node.node().name() + ", so only a management token may name a directory there;"
+                            + " create the volume instead");
+        }
         return store(call, wanted, node, path);
+    }
+
+    /**
+     * Whether jobs of the namespace reach every file of the node anyway. No check of a path could keep a token from the
+     * volumes of others, as a task can replace its own directories by links.
+     */
+    private static boolean runsRawExec(String namespace, NodeRow node, RegionState state) {
+        Namespace rules = Namespace.TABLE.valueOr(state.view(), namespace, Namespace.UNRESTRICTED);
+        return node.node().attributes().containsKey("driver.raw_exec")
+                && rules.drivers().allows("raw_exec");
     }
 
     private static Description wanted(Call call) {

@@ -11,6 +11,8 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
@@ -84,6 +86,14 @@ public interface RegionAccess {
     default @Nullable String namespaceOf(AllocationId id) {
         Allocation row = view().allocation(id);
         return row == null ? null : row.slot().job().namespace();
+    }
+
+    /** The node of an allocation; null if it is not known here. */
+    default @Nullable Node nodeOf(AllocationId id) {
+        StateView view = view();
+        Allocation row = view.allocation(id);
+        NodeRow node = row == null ? null : view.node(row.nodeId());
+        return node == null ? null : node.node();
     }
 
     /** The group that an allocation runs; null if it is not known here. */
