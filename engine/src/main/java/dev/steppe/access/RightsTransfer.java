@@ -21,7 +21,7 @@ public final class RightsTransfer {
      *
      * @param hasAcls also true for a region that has yet to copy the authoritative region
      */
-    public static TokenRights respond(ReadRights request, StateView view, boolean hasAcls) {
+    public static TokenRights respond(ReadRights request, StateView view, boolean hasAcls, boolean copiesTokens) {
         Rights rights = request.secretHash().isEmpty()
                 ? AclTables.anonymousRights(view)
                 : AclTables.rightsOfHash(view, request.secretHash());
@@ -29,6 +29,7 @@ public final class RightsTransfer {
         return new TokenRights(
                 request.requestId(),
                 hasAcls,
+                copiesTokens,
                 token == null ? Opaque.NONE : AclTables.TOKENS.values().encode(token),
                 AclTables.existing(AclTables.POLICIES, view, rights.policies()).stream()
                         .map(policy -> AclTables.POLICIES

@@ -262,9 +262,14 @@ public sealed interface GatewayMessage {
     @Internal
     record ReadRights(long requestId, String secretHash) implements Ask {}
 
-    /** The encoded rows of a token, empty if there is none, and of the policies that apply. */
+    /**
+     * The encoded rows of a token, empty if there is none, and of the policies that apply.
+     *
+     * @param copiesTokens whether a missing token may be on its way from the authoritative region
+     */
     @Internal
-    record TokenRights(long requestId, boolean hasAcls, Opaque token, List<Opaque> policies) implements Answer {
+    record TokenRights(long requestId, boolean hasAcls, boolean copiesTokens, Opaque token, List<Opaque> policies)
+            implements Answer {
         /** Takes an ordered copy. */
         public TokenRights {
             policies = List.copyOf(policies);

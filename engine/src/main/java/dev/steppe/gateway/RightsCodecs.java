@@ -24,8 +24,8 @@ final class RightsCodecs {
         if (message instanceof ReadRights read) {
             out.u8(READ_RIGHTS).i64(read.requestId()).text(read.secretHash());
         } else if (message instanceof TokenRights rights) {
-            BasicCodecs.OPAQUE.put(
-                    rights.token(), out.u8(TOKEN_RIGHTS).i64(rights.requestId()).flag(rights.hasAcls()));
+            out.u8(TOKEN_RIGHTS).i64(rights.requestId()).flag(rights.hasAcls()).flag(rights.copiesTokens());
+            BasicCodecs.OPAQUE.put(rights.token(), out);
             ROWS.put(rights.policies(), out);
         } else {
             return false;
@@ -34,6 +34,6 @@ final class RightsCodecs {
     }
 
     static TokenRights response(long requestId, WireReader in) throws MalformedBytes {
-        return new TokenRights(requestId, in.flag(), BasicCodecs.OPAQUE.take(in), ROWS.take(in));
+        return new TokenRights(requestId, in.flag(), in.flag(), BasicCodecs.OPAQUE.take(in), ROWS.take(in));
     }
 }

@@ -218,6 +218,7 @@ public final class LeaderAgent implements WakeableAgent {
         leaderTasks.lead(term, seen, raft.logTimeMs());
         federation.lead(term, seen);
         replication.lead(term);
+        nodeWatches.onAcls(replication.hasAclsIn(seen));
         hasLed = true;
         toLeader.onNewLeader();
     }
@@ -267,7 +268,8 @@ public final class LeaderAgent implements WakeableAgent {
             variables.watches().add(watch, onResponse, seen, raft.logTimeMs());
         } else if (request.message() instanceof GatewayMessage.ReadRights read) {
             StateView view = published.get();
-            onResponse.accept(RightsTransfer.respond(read, view, replication.hasAclsIn(view)));
+            onResponse.accept(
+                    RightsTransfer.respond(read, view, replication.hasAclsIn(view), replication.isFollowing()));
         } else if (request.message() instanceof GatewayMessage.ReadVariables read) {
             variables.handle(read, request, published.get());
         } else if (!(request.message() instanceof GatewayMessage.OfServer message)) {
@@ -446,6 +448,7 @@ public final class LeaderAgent implements WakeableAgent {
                 nodeWatches.onViewAfterGap();
                 variables.watches().onViewAfterGap();
             }
+            nodeWatches.onAcls(replication.hasAclsIn(view));
             federation.onView(view);
         }
     }

@@ -44,6 +44,7 @@ final class NodeWatches {
     private final ArrayDeque<Waiting> byDeadline = new ArrayDeque<>();
     private long nextMs;
     private long forcedCollectionIndex;
+    private boolean hasAcls;
 
     private record Waiting(Watch watch, Consumer<Answer> onResponse, long deadlineMs) {}
 
@@ -145,6 +146,14 @@ final class NodeWatches {
     void onForcedCollection(long index) {
         if (index > forcedCollectionIndex) {
             forcedCollectionIndex = index;
+            onViewAfterGap();
+        }
+    }
+
+    /** Sends all clients a full response when ACLs begin or end: their agents then request whether there are any. */
+    void onAcls(boolean regionHasAcls) {
+        if (hasAcls != regionHasAcls) {
+            hasAcls = regionHasAcls;
             onViewAfterGap();
         }
     }

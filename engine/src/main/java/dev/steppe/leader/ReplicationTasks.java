@@ -67,6 +67,11 @@ final class ReplicationTasks {
                 : wiring.authority().hasAclsIn(view);
     }
 
+    /** Whether another region is authoritative. */
+    boolean isFollowing() {
+        return wiring != null && wiring.authority().isElsewhere();
+    }
+
     /** Why the request must go to the authoritative region; null if it need not. */
     @Nullable
     Refusal check(GatewayMessage.Ask request, StateView view) {

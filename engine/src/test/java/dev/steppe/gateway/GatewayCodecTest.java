@@ -172,9 +172,9 @@ final class GatewayCodecTest {
     @Example
     void keepsTheFormOfMessagesAboutRights() throws MalformedBytes {
         GatewayMessage read = new GatewayMessage.ReadRights(7, "h");
-        GatewayMessage rights = new GatewayMessage.TokenRights(7, true, Opaque.of("t"), List.of(Opaque.of("p")));
+        GatewayMessage rights = new GatewayMessage.TokenRights(7, true, false, Opaque.of("t"), List.of(Opaque.of("p")));
         assertEquals("015a07000000000000000268", hex(read));
-        assertEquals("01dc0700000000000000010274020270", hex(rights));
+        assertEquals("01dc070000000000000001000274020270", hex(rights));
         for (GatewayMessage message : List.of(read, rights)) {
             byte[] bytes = bytes(message);
             assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));

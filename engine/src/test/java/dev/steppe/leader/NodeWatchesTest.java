@@ -113,6 +113,21 @@ final class NodeWatchesTest {
     }
 
     @Test
+    void namesEverythingWhenAclsBeginAndNotWhileTheyStayAsTheyAre() {
+        add(watch(0).index());
+        watches.onAcls(false);
+        work();
+        assertEquals(1, responses.size());
+        watches.onAcls(true);
+        work();
+        add(assertInstanceOf(Assigned.class, responses.get(1)).index());
+        watches.onAcls(true);
+        nowMs += 100;
+        work();
+        assertEquals(2, responses.size());
+    }
+
+    @Test
     void reportsOfTheClientItselfChangeNothing() {
         Job job = place("web");
         add(watch(0).index());

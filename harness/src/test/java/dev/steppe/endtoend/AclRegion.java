@@ -47,6 +47,9 @@ final class AclRegion implements AutoCloseable {
         client = startClient();
         LocalAgents.ready(client);
         Eventually.passes(() -> send(200, "", "PUT", "/v1/acl/bootstrap", "{'BootstrapSecret': '" + ROOT + "'}"));
+        ApiClient ofClient = new ApiClient(client.address());
+        Eventually.equal(
+                403, () -> ofClient.send("GET", "/v1/client/metadata", "").status());
     }
 
     private AgentProcess startClient() throws OperatingFault, IOException {

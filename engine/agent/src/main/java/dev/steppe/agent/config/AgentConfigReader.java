@@ -59,7 +59,7 @@ public final class AgentConfigReader {
     /**
      * A configuration with the source of each setting.
      *
-     * @param warnings one for each setting that is taken but has no effect
+     * @param warnings one for each setting that is taken but has no effect, or not all of it
      */
     public record Reading(AgentConfig config, List<Setting> settings, List<String> warnings) {}
 
@@ -147,6 +147,10 @@ public final class AgentConfigReader {
         }
         Limits limits = limits(root.section("limits"));
         AclConfig acl = AclConfig.read(root.section("acl"), Path.of(directory));
+        if (acl.mode() == AclConfig.Mode.ON && tls == null) {
+            root.section("acl")
+                    .warn("enabled", "does not stop a local program that poses as an agent: add a tls section");
+        }
         ClientCertificates clientCertificates = clientCertificates(root.section("tls"), acl);
         AuditConfig audit = AuditConfig.read(root.section("audit"), Path.of(directory));
         System.Logger.Level logLevel = logLevel();

@@ -1,5 +1,6 @@
 package dev.steppe.agent.process;
 
+import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.HostAddress;
 import dev.steppe.agent.state.NodeClient;
@@ -95,14 +96,14 @@ final class ClientRole implements AutoCloseable {
                             own.settings()),
                     declared(nodeId, instance, credentials, config, own),
                     session);
+            RemoteRights rights = new RemoteRights(servers, world.clock(), directory.resolve("acl-enabled"));
+            if (config.server() == null && config.acl().mode() == AclConfig.Mode.AS_REGION) {
+                session.onFullResponse(rights::refreshRegion);
+                rights.refreshRegion(); // A machine that the servers refuse gets no assignments.
+            }
             AgentHost host = AgentHost.start(
                     "client", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), List.of(servers, session));
-            return new ClientRole(
-                    machine,
-                    new RemoteRights(servers, world.clock(), directory.resolve("acl-enabled")),
-                    new ServerApiAddresses(servers, world.clock()),
-                    loops,
-                    host);
+            return new ClientRole(machine, rights, new ServerApiAddresses(servers, world.clock()), loops, host);
         } catch (OperatingFault | RuntimeException fault) {
             loops.close();
             throw fault;

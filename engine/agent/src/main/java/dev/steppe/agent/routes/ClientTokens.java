@@ -16,27 +16,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks tokens at the agent of a client, which requests the rights from its servers for each request. Any thread. */
+/**
+ * Checks tokens at the agent of a client. With ACLs, it requests the rights from its servers for each request; without,
+ * it requests nothing. Any thread.
+ */
 final class ClientTokens implements TokenResolver {
-    /** How often {@link #probe} runs. */
-    static final long PROBE_SECONDS = 30;
-
     private static final long WAIT_MS = 5_000;
-
-    /** The wait where ACLs are not known to be on: such an agent works without its servers. */
-    private static final long BRIEF_WAIT_MS = 1_000;
 
     private final AclConfig config;
     private final RemoteRights remote;
     private final LongSupplier wallClock;
+    private final ReplicationWaits waits;
 
-    /** Whether the servers have let the last request time out, and have not responded since. */
-    private volatile boolean areServersSilent;
-
-    ClientTokens(AclConfig config, RemoteRights remote, LongSupplier wallClock) {
+    ClientTokens(AclConfig config, RemoteRights remote, LongSupplier wallClock, ReplicationWaits waits) {
         this.config = config;
         this.remote = remote;
         this.wallClock = wallClock;
+        this.waits = waits;
     }
 
     private boolean isEnforced() {
@@ -53,43 +49,48 @@ final class ClientTokens implements TokenResolver {
         return route.rule() != Rule.ANYONE || request.lacksCertificate() ? lookUp(request.secret()) : null;
     }
 
-    /** Completes when {@link #rights} is as current as it can be; fails if that is too old to decide on. */
-    private CompletionStage<Void> lookUp(String secret) {
-        boolean waits = isEnforced() || !areServersSilent;
-        CompletableFuture<Boolean> responded = request(secret);
-        return !waits
-                ? CompletableFuture.completedFuture(null)
-                : responded
-                        .completeOnTimeout(false, isEnforced() ? WAIT_MS : BRIEF_WAIT_MS, TimeUnit.MILLISECONDS)
-                        .thenAccept(hasResponse -> {
-                            areServersSilent = !hasResponse;
-                            if (!hasResponse && rights(secret).status() == Rights.Status.UNKNOWN) {
-                                throw new RequestRefused(
-                                        UNAVAILABLE,
-                                        "this client reaches no server that could check the token: try again");
-                            }
-                        });
+    /**
+     * Completes when {@link #rights} is as current as it can be, and fails if that is too old to decide on; null
+     * without ACLs.
+     */
+    @Nullable
+    CompletionStage<Void> lookUp(String secret) {
+        if (!isEnforced()) {
+            return null;
+        }
+        return remote.refresh(hash(secret))
+                .completeOnTimeout(false, WAIT_MS, TimeUnit.MILLISECONDS)
+                .thenCompose(hasResponse -> {
+                    if (isKnown(secret)) {
+                        return CompletableFuture.completedFuture(null);
+                    } else if (!hasResponse) {
+                        throw new RequestRefused(
+                                UNAVAILABLE, "no server has checked the token for this client: try again");
+                    }
+                    return awaitCopy(secret);
+                });
+    }
+
+    private boolean isKnown(String secret) {
+        return rights(secret).status() != Rights.Status.UNKNOWN;
+    }
+
+    /** A global token may still be on its way from the authoritative region. */
+    private CompletionStage<Void> awaitCopy(String secret) {
+        if (!remote.copiesTokens() || !Secrets.isUuid(secret)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return waits.until(() -> {
+            refresh(secret); // The next check sees the response.
+            return isKnown(secret);
+        });
     }
 
     @Override
     public void refresh(String secret) {
         if (isEnforced()) {
-            CompletableFuture<Boolean> unused = request(secret);
+            CompletableFuture<Boolean> unused = remote.refresh(hash(secret));
         }
-    }
-
-    /** Finds out whether the region has turned ACLs on, so that the agent knows it when it is cut off later. */
-    void probe() {
-        if (!isEnforced()) {
-            CompletableFuture<Boolean> unused = request("");
-        }
-    }
-
-    private CompletableFuture<Boolean> request(String secret) {
-        return remote.refresh(hash(secret)).thenApply(hasResponse -> {
-            areServersSilent = !hasResponse;
-            return hasResponse;
-        });
     }
 
     private static String hash(String secret) {

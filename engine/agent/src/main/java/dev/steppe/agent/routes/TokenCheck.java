@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +35,11 @@ final class TokenCheck implements Caller.Resolver {
         ReplicationWaits waits = new ReplicationWaits(new StatePoller(executor));
         for (Region region : regions) {
             RemoteRights remote = region.access().remoteRights();
-            if (remote == null) {
-                resolvers.put(region.name(), new ServerTokens(region, config, wallClock, waits));
-            } else {
-                ClientTokens client = new ClientTokens(config, remote, wallClock);
-                resolvers.put(region.name(), client);
-                ScheduledFuture<?> unused =
-                        executor.scheduleWithFixedDelay(client::probe, 0, ClientTokens.PROBE_SECONDS, TimeUnit.SECONDS);
-            }
+            resolvers.put(
+                    region.name(),
+                    remote == null
+                            ? new ServerTokens(region, config, wallClock, waits)
+                            : new ClientTokens(config, remote, wallClock, waits));
         }
     }
 

@@ -71,6 +71,12 @@ final class AuditConfigTest {
     }
 
     @Test
+    void warnsOfAclsWithoutTls() throws Exception {
+        assertTrue(read("acl { enabled = true }").warnings().toString().contains("acl.enabled does not stop"));
+        assertEquals(0, read("acl { enabled = false }").warnings().size());
+    }
+
+    @Test
     void explainsNoSecretOfAFileThatWasWrittenForNomad() throws Exception {
         Reading reading = read("acl { replication_token = \"hunter2\" }");
         assertFalse(reading.toString().contains("hunter2"));

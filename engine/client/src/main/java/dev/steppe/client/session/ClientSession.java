@@ -1,5 +1,6 @@
 package dev.steppe.client.session;
 
+import dev.steppe.base.Internal;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.AssignedAllocation;
 import dev.steppe.client.ClientListener;
@@ -75,6 +76,7 @@ public final class ClientSession implements Agent, ClientListener {
     private final ShutdownWatch shutdownWatch;
     private final DiskRequests disks;
     private @Nullable ClientRuntime runtime;
+    private Runnable fullResponseListener = () -> {};
     private volatile boolean isRegistered;
     /** Changes of the machine that the servers know of. */
     private long announcedChangeCount;
@@ -152,6 +154,15 @@ public final class ClientSession implements Agent, ClientListener {
     /** The client whose listener this session is; called once, before the session runs as an agent. */
     public void start(ClientRuntime newRuntime) {
         runtime = newRuntime;
+    }
+
+    /**
+     * Runs {@code listener} on the owner thread whenever the servers name all assignments again: at first, after a gap,
+     * and when the region's ACLs begin or end. Call it before the session runs as an agent.
+     */
+    @Internal
+    public void onFullResponse(Runnable listener) {
+        fullResponseListener = listener;
     }
 
     /** Whether the servers know this machine. Any thread. */
@@ -345,6 +356,7 @@ public final class ClientSession implements Agent, ClientListener {
         isComparisonWanted = true; // Also without allocations: the servers may await the end of a forgotten one.
         seenIndex = assigned.index();
         client.disk().compare(); // A forced garbage collection ends with this response, too.
+        fullResponseListener.run();
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
         for (Assignment assignment : assigned.assignments()) {
             wanted.add(assignment.id());
