@@ -13,7 +13,7 @@ import java.util.TreeMap;
  *
  * <pre>{@code Federation.open().withRegion("west", westMembers).withAuthoritativeRegion("east")}</pre>
  *
- * @param regions servers of other regions to begin with, by the region's name; the own region is skipped
+ * @param regions servers of other regions to join, by the region's name; the own region is skipped
  * @param authoritativeRegion the region from which all others copy ACLs, namespaces, quotas and node pools; the same
  *     for all engines of the federation. Empty = each region has its own
  */
@@ -31,12 +31,14 @@ public record Federation(SortedMap<String, List<Member>> regions, String authori
         regions = Collections.unmodifiableSortedMap(copy);
     }
 
-    /** Knows no other region yet, and accepts every region whose servers have a certificate of the cluster. */
+    /**
+     * Knows no other region yet, and accepts the join of every region whose servers have a certificate of the cluster.
+     */
     public static Federation open() {
         return new Federation(Collections.emptySortedMap(), "");
     }
 
-    /** A copy that also knows these servers of the region {@code name}, as its {@link Cluster} lists them. */
+    /** A copy that also joins these servers of the region {@code name}, as its {@link Cluster} lists them. */
     public Federation withRegion(String name, List<Member> members) {
         SortedMap<String, List<Member>> more = new TreeMap<>(regions);
         more.put(Required.value("name", name), members);

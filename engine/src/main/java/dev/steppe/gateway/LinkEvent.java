@@ -18,6 +18,9 @@ public sealed interface LinkEvent {
 
     /** The server has answered. */
     record Answered(Answer answer) implements LinkEvent {
+        /** The id of no request: a server sends a client the servers of the region when those change. */
+        public static final long ANNOUNCEMENT_ID = -1;
+
         @Override
         public void deliver(LeaderRequests requests) {
             requests.onResponse(answer);

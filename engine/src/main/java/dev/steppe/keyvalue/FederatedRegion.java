@@ -6,10 +6,13 @@ import java.util.List;
  * A region in the directory that every region of a federation keeps. Only the region itself describes its servers; any
  * region may change its standing.
  *
- * @param version grows whenever the cluster changes {@code servers}
+ * @param version grows whenever the cluster changes {@code servers} or {@code hasJoined}
  * @param servers the voters, by member id
+ * @param hasJoined whether the region has taken part in a join, on either side. Two regions that have not are federated
+ *     only by their configurations
  */
-public record FederatedRegion(String name, Identity identity, Standing standing, long version, List<Server> servers) {
+public record FederatedRegion(
+        String name, Identity identity, Standing standing, long version, List<Server> servers, boolean hasJoined) {
     /** By name; the own region has a row as soon as it knows another. */
     public static final KeyValueTable<String, FederatedRegion> TABLE = new KeyValueTable<>(
             "region/",
@@ -30,22 +33,35 @@ public record FederatedRegion(String name, Identity identity, Standing standing,
     }
 
     /**
-     * Whether a region belongs to the federation. A departure overrides the admission that it ends, and the next
-     * admission overrides the departure.
+     * Whether a region belongs to the federation. A departure overrides the admission that it ends, with all its
+     * successions, and the next admission overrides the departure.
      *
-     * @param admission grows when the region joins again, and when another cluster takes its name over
+     * @param admission grows when the region joins again
+     * @param succession grows when another cluster takes the name over
      */
-    public record Standing(long admission, boolean hasLeft) {
+    public record Standing(long admission, boolean hasLeft, long succession) {
         /** Of a new region. */
-        public static final Standing FIRST = new Standing(0, false);
+        public static final Standing FIRST = new Standing(0, false, 0);
 
         public boolean overrides(Standing other) {
-            return admission == other.admission ? hasLeft && !other.hasLeft : admission > other.admission;
+            if (admission != other.admission) {
+                return admission > other.admission;
+            }
+            return hasLeft == other.hasLeft ? succession > other.succession : hasLeft;
         }
 
         /** The admission that overrides both standings. */
         public Standing admittedAfter(Standing other) {
-            return new Standing(Math.max(admission, other.admission) + 1, false);
+            return new Standing(Math.max(admission, other.admission) + 1, false, 0);
+        }
+
+        public Standing left() {
+            return new Standing(admission, true, succession);
+        }
+
+        /** Of the cluster that takes the name over. */
+        public Standing succeeded() {
+            return new Standing(admission, hasLeft, succession + 1);
         }
     }
 
@@ -82,23 +98,29 @@ public record FederatedRegion(String name, Identity identity, Standing standing,
     }
 
     public FederatedRegion with(Standing newStanding) {
-        return new FederatedRegion(name, identity, newStanding, version, servers);
+        return new FederatedRegion(name, identity, newStanding, version, servers, hasJoined);
     }
 
     /** The next version. */
     public FederatedRegion withServers(List<Server> newServers) {
-        return new FederatedRegion(name, identity, standing, version + 1, newServers);
+        return new FederatedRegion(name, identity, standing, version + 1, newServers, hasJoined);
+    }
+
+    /** The row after a join. */
+    public FederatedRegion joined() {
+        return hasJoined ? this : new FederatedRegion(name, identity, standing, version + 1, servers, true);
     }
 
     private static FederatedRegion of(JsonFields fields) {
         return new FederatedRegion(
                 fields.text("Name"),
                 new Identity(fields.number("ID"), fields.number("Lineage"), fields.number("GroupID")),
-                new Standing(fields.number("Admission"), fields.flag("Left")),
+                new Standing(fields.number("Admission"), fields.flag("Left"), fields.number("Succession")),
                 fields.number("Version"),
                 fields.objects("Servers").stream()
                         .map(server -> new Server(server.intNumber("ID"), server.text("Address"), server.text("HTTP")))
-                        .toList());
+                        .toList(),
+                fields.flag("Joined"));
     }
 
     private JsonFields fields() {
@@ -109,7 +131,9 @@ public record FederatedRegion(String name, Identity identity, Standing standing,
                 .put("GroupID", identity.groupId())
                 .put("Admission", standing.admission())
                 .put("Left", standing.hasLeft())
+                .put("Succession", standing.succession())
                 .put("Version", version)
+                .put("Joined", hasJoined)
                 .putObjects(
                         "Servers",
                         servers.stream()

@@ -8,6 +8,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Changes a copy of the directory of one region. Of two rows for one cluster, the later version of the servers and the
  * overriding standing win, so that regions agree in whichever order they hear each other. Only the region that hears a
  * new cluster itself decides whether it succeeds the known one. After a refusal the copy is void. Used by one thread.
+ *
+ * <p>Only an operator widens a federation. A region becomes known by the configuration, by a join, or by the rows of a
+ * known region if it or the own region {@linkplain FederatedRegion#hasJoined has joined}.
  */
 public final class DirectoryMerge {
     /** Why rows have arrived. */
@@ -30,15 +34,18 @@ public final class DirectoryMerge {
      * The region whose rows have arrived.
      *
      * @param isKnownClusterSilent whether the cluster that is known by this name has not been heard for a while
-     * @param configuredAddresses those that the configuration of this server lists for the name
+     * @param reachedAddresses the known and configured addresses of the region at which this server has reached the
+     *     sender's cluster. The addresses in its row prove nothing: a copy has those of its original
      */
-    public record Sender(String name, boolean isKnownClusterSilent, List<String> configuredAddresses) {}
+    public record Sender(String name, boolean isKnownClusterSilent, List<String> reachedAddresses) {}
 
     private final String ownName;
+    private final Set<String> configuredNames;
     private final TreeMap<String, FederatedRegion> rows;
 
-    /** {@code own} replaces its row in {@code stored}. */
-    public DirectoryMerge(FederatedRegion own, SortedMap<String, FederatedRegion> stored) {
+    /** {@code own} replaces its row in {@code stored}; {@code configuredNames} are known even without a row. */
+    public DirectoryMerge(FederatedRegion own, SortedMap<String, FederatedRegion> stored, Set<String> configuredNames) {
+        this.configuredNames = Set.copyOf(configuredNames);
         ownName = own.name();
         rows = new TreeMap<>(stored);
         rows.put(ownName, own);
@@ -46,7 +53,7 @@ public final class DirectoryMerge {
 
     /** A copy whose changes leave this one as it is. */
     public DirectoryMerge copy() {
-        return new DirectoryMerge(own(), rows);
+        return new DirectoryMerge(own(), rows, configuredNames);
     }
 
     /** The directory after the changes so far. */
@@ -56,9 +63,9 @@ public final class DirectoryMerge {
 
     /** Records the departure of a region, which need not have a row. */
     public void remove(String name) {
-        FederatedRegion row =
-                rows.getOrDefault(name, new FederatedRegion(name, Identity.UNKNOWN, Standing.FIRST, 0, List.of()));
-        put(row.with(new Standing(row.standing().admission(), true)));
+        FederatedRegion row = rows.getOrDefault(
+                name, new FederatedRegion(name, Identity.UNKNOWN, Standing.FIRST, 0, List.of(), false));
+        put(row.with(row.standing().left()));
     }
 
     /** Merges the directory of another region; returns the refusal, or null. */
@@ -69,6 +76,11 @@ public final class DirectoryMerge {
         FederatedRegion mirror = theirs.remove(ownName);
         if (claim == null || sender.name().equals(ownName)) {
             return Refusal.of(RefusalCode.REGION_UNKNOWN, sender.name());
+        }
+        if (cause != Cause.GOSSIP) {
+            put(own().joined());
+        } else if (!knows(sender.name())) {
+            return Refusal.of(RefusalCode.REGION_NOT_JOINED, ownName, sender.name());
         }
         FederatedRegion known = rows.get(sender.name());
         boolean isFirstContact = known == null || known.hasLeft() || own().hasLeft();
@@ -87,7 +99,9 @@ public final class DirectoryMerge {
             put(own().with(own().standing().admittedAfter(own().standing())));
         }
         for (FederatedRegion row : theirs.values()) {
-            refusal = refusal == null ? mergeThirdRegion(row, isFirstContact) : refusal;
+            if (refusal == null && (knows(row.name()) || row.hasJoined() || own().hasJoined())) {
+                refusal = mergeThirdRegion(row, isFirstContact);
+            }
         }
         return refusal;
     }
@@ -101,28 +115,25 @@ public final class DirectoryMerge {
         return mirror.isSameCluster(own()) || (mirror.hasLeft() && mirror.mayShareLineage(own()));
     }
 
+    private boolean knows(String name) {
+        return rows.containsKey(name) || configuredNames.contains(name);
+    }
+
+    /** The standing that another cluster claims for itself counts for nothing: it may stem from another federation. */
     private @Nullable Refusal mergeSender(Sender sender, FederatedRegion claim, Cause cause) {
         FederatedRegion known = rows.getOrDefault(claim.name(), claim);
-        FederatedRegion admitted = claim.with(claim.standing().admittedAfter(known.standing()));
-        boolean isLater = claim.standing().overrides(known.standing());
-        if (!known.hasLeft() && !known.isSameCluster(claim)) {
-            if (isLater && !claim.hasLeft() && claim.mayShareLineage(known)) {
-                put(claim); // Another region has admitted it.
-                return null;
-            }
-            if (!succeeds(claim, known, sender)) {
-                return nameTaken(known, claim);
-            }
-            if (!claim.hasLeft()) {
-                put(admitted);
-                return null;
-            }
-        }
-        FederatedRegion merged = known.isSameCluster(claim) ? combined(known, claim) : isLater ? claim : known;
+        FederatedRegion merged = known.isSameCluster(claim) ? combined(known, claim) : known;
         if (!merged.hasLeft() && merged.isSameCluster(claim)) {
             put(merged);
+            return null;
+        }
+        if (!merged.hasLeft() && !succeeds(claim, known, sender, cause)) {
+            return nameTaken(known, claim);
+        }
+        if (!merged.hasLeft() && !claim.hasLeft()) {
+            put(claim.with(known.standing().succeeded()));
         } else if (cause == Cause.OPERATOR_JOIN || (cause == Cause.CONFIGURED_JOIN && isNewcomer(claim, known))) {
-            put(admitted);
+            put(claim.with(claim.standing().admittedAfter(known.standing())));
         } else {
             return Refusal.of(RefusalCode.REGION_LEFT, claim.name());
         }
@@ -135,16 +146,15 @@ public final class DirectoryMerge {
 
     /**
      * A cluster at most of the known addresses has left the known cluster without a quorum. Otherwise the known cluster
-     * must be silent, and the new one restored from it or at one of its addresses.
+     * must be silent, and the new one at one of its addresses, or restored from it and joined by an operator.
      */
-    private static boolean succeeds(FederatedRegion claim, FederatedRegion known, Sender sender) {
-        List<String> addresses = addressesOf(claim);
-        long takenCount =
-                addressesOf(known).stream().filter(addresses::contains).count();
-        boolean isRelated = takenCount > 0
-                || claim.mayShareLineage(known)
-                || sender.configuredAddresses().stream().anyMatch(addresses::contains);
-        return 2 * takenCount > known.servers().size() || (sender.isKnownClusterSilent() && isRelated);
+    private static boolean succeeds(FederatedRegion claim, FederatedRegion known, Sender sender, Cause cause) {
+        long takenCount = addressesOf(known).stream()
+                .filter(sender.reachedAddresses()::contains)
+                .count();
+        boolean isIntended =
+                !sender.reachedAddresses().isEmpty() || (cause == Cause.OPERATOR_JOIN && claim.mayShareLineage(known));
+        return 2 * takenCount > known.servers().size() || (sender.isKnownClusterSilent() && isIntended);
     }
 
     /** At the first contact two federations meet, whose standings for a name have nothing to do with each other. */

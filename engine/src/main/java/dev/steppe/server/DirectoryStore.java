@@ -22,13 +22,16 @@ import dev.steppe.raft.quorum.Membership;
 import dev.steppe.region.DirectoryMerge;
 import dev.steppe.region.DirectoryMessage;
 import dev.steppe.runtime.Published;
+import dev.steppe.server.ServerConfig.RegionLane;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +53,7 @@ final class DirectoryStore {
     private final Published<StateView> published;
     private final LeaderAgent leader;
     private final Entropy entropy;
+    private final Set<String> configuredNames;
     private volatile Cached cached;
     private long nextRequestId = FIRST_REQUEST_ID;
 
@@ -64,6 +68,8 @@ final class DirectoryStore {
         this.published = published;
         this.leader = leader;
         this.entropy = entropy;
+        configuredNames =
+                config.lanes().regions().stream().map(RegionLane::region).collect(Collectors.toUnmodifiableSet());
         cached = new Cached(-1, 0, KnownRegions.of(config, List.of(), 0));
     }
 
@@ -115,7 +121,7 @@ final class DirectoryStore {
 
     private void update(Change change, int attemptCount, Consumer<Answer> onResponse) {
         KnownRegions known = known();
-        DirectoryMerge merge = new DirectoryMerge(describe(known), known.rows());
+        DirectoryMerge merge = new DirectoryMerge(describe(known), known.rows(), configuredNames);
         Refusal refusal = published.get().level() < DirectoryMessage.LEVEL
                 ? Refusal.of(RefusalCode.REGION_TOO_OLD_TO_JOIN, config.region())
                 : change.apply(merge);
@@ -167,7 +173,8 @@ final class DirectoryStore {
                         config.raft().clusterId()),
                 former == null ? Standing.FIRST : former.standing(),
                 1,
-                voters);
+                voters,
+                former != null && former.hasJoined());
     }
 
     /** The voters of this region, as other regions are to reach them. */

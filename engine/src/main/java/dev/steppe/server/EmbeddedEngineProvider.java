@@ -111,9 +111,13 @@ public final class EmbeddedEngineProvider implements EngineProvider {
         Federation federation = config.federation();
         ServerConfig.Lanes lanes =
                 new ServerConfig.Lanes(CLUSTER_ID, address.substring(0, colon + 1) + port, regions(config));
+        List<String> joinAddresses = lanes.regions().stream()
+                .flatMap(region -> region.servers().stream())
+                .map(ServerLane::address)
+                .toList();
         return federation == null
                 ? lanes
-                : lanes.with(new ServerConfig.Discovery(true, List.of()))
+                : lanes.with(new ServerConfig.Discovery(true, joinAddresses))
                         .withAuthoritativeRegion(federation.authoritativeRegion());
     }
 

@@ -4,6 +4,7 @@ import dev.steppe.api.ClusterMember;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.RegionMember;
 import dev.steppe.base.Required;
+import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.model.acl.Capability;
@@ -13,6 +14,7 @@ import dev.steppe.raft.api.Member;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The methods of {@link EmbeddedEngine} that list and change the servers of the region, and the other regions. */
 record EmbeddedMembers(RegionServer server, EngineSender sender, LeaderClient leader) {
@@ -43,12 +45,21 @@ record EmbeddedMembers(RegionServer server, EngineSender sender, LeaderClient le
 
     CompletableFuture<EngineAnswer> joinRegion(Member other) {
         String address = EmbeddedEngineProvider.requestAddress(other);
-        return sender.onceCurrentIf(
-                rights -> rights.allows(Capability.AGENT_WRITE), view -> leader.await(server.joinRegion(address)));
+        return changeFederation(() -> server.joinRegion(address));
     }
 
     CompletableFuture<EngineAnswer> removeRegion(String name) {
+        return changeFederation(() -> server.removeRegion(name));
+    }
+
+    private CompletableFuture<EngineAnswer> changeFederation(
+            Supplier<CompletableFuture<GatewayMessage.Answer>> change) {
         return sender.onceCurrentIf(
-                rights -> rights.allows(Capability.AGENT_WRITE), view -> leader.await(server.removeRegion(name)));
+                rights -> rights.allows(Capability.AGENT_WRITE),
+                view -> TokenRules.isGlobal(sender.rights(view))
+                        ? leader.await(change.get())
+                        : CompletableFuture.completedFuture(
+                                new EngineAnswer.Refused(Refusal.of(RefusalCode.FEDERATION_NEEDS_GLOBAL_TOKEN)
+                                        .message())));
     }
 }

@@ -11,6 +11,7 @@ import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.rollout.VerbOutcome;
+import dev.steppe.raft.api.RaftServer;
 import dev.steppe.region.DirectoryMessageCodec;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.RegionMessageCodec;
@@ -51,6 +52,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
     private final FailStop failStop;
     private final LeaderAgent leader;
     private final RegionFederation directory;
+    private final ServerAnnouncements announcements;
     /** Links that were up at the last check, newest first; a closed link is removed when a send to it fails. */
     private final Map<String, Deque<Link>> servers = new HashMap<>();
 
@@ -74,13 +76,15 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
             boolean hasCertificates,
             FailStop failStop,
             LeaderAgent leaderAgent,
-            RegionFederation directory) {
+            RegionFederation directory,
+            RaftServer<?> raft) {
         this.directory = directory;
         this.hasCertificates = hasCertificates;
         this.failStop = failStop;
         this.config = config;
         this.transport = transport;
         this.leader = leaderAgent;
+        announcements = new ServerAnnouncements(raft, config.isNonVoting(), leaderAgent, this::respond);
     }
 
     /** Listens, and connects to every server of every other region. */
@@ -94,6 +98,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         return directory;
     }
 
+    /** A server of an unknown region may request a join; its link carries nothing else until it is admitted. */
     private Optional<String> refusalOf(PeerIdentity self, String peerRegion, PeerRole role) {
         boolean known = config.lanes().regions().stream()
                 .anyMatch(region -> region.region().equals(peerRegion));
@@ -189,6 +194,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         if (!failStop.isStopped()) {
             responses.flush();
         }
+        announcements.doWork();
         return directory.onTime(clockMs);
     }
 
@@ -227,6 +233,8 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
                 if (!leader.post(new LeaderMessage.LinkUp(link))) {
                     link.close(); // The leader agent would not know this link; the peer connects again.
                 }
+            } else if (link.peer().role() == PeerRole.CLIENT) {
+                announcements.onUp(link);
             }
         }
 
@@ -256,7 +264,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         /** A request that this build does not know is refused; an unknown read request stays unanswered. */
         @Override
         public void onUnsupported(Link link, DirectBuffer buffer, int offset, int length) {
-            if (isOfOtherRegion(link)) {
+            if (isOfOtherRegion(link) && directory.isAdmitted(link)) {
                 regionReader.commandRequestIdOf(buffer, offset, length).ifPresent(id -> {
                     String message = "server " + link.peer().memberId() + " of region "
                             + link.peer().region()
@@ -282,6 +290,8 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
             if (isOfOtherRegion(link)) {
                 directory.onDown(link);
                 leader.post(new LeaderMessage.LinkDown(link)); // If refused, a failed send removes the link.
+            } else {
+                announcements.onDown(link);
             }
         }
 

@@ -117,7 +117,7 @@ final class RegionDiscovery {
 
     private void mergeGossip(String region, List<FederatedRegion> rows, Consumer<Refusal> onRefusal) {
         if (config.lanes().discovery().isEnabled() && store.isLeading() && updateCount < UPDATES_MAX) {
-            update(merge -> merge.merge(sender(region), rows, Cause.GOSSIP), response -> {
+            update(merge -> merge.merge(sender(region, rows), rows, Cause.GOSSIP), response -> {
                 if (response instanceof GatewayMessage.Refused refused && isVerdict(refused.refusal())) {
                     onRefusal.accept(refused.refusal());
                 }
@@ -127,7 +127,9 @@ final class RegionDiscovery {
 
     /** Whether the sender is refused, and not merely the write. */
     private static boolean isVerdict(Refusal refusal) {
-        return refusal.code() == RefusalCode.REGION_LEFT || refusal.code() == RefusalCode.REGION_NAME_TAKEN;
+        return refusal.code() == RefusalCode.REGION_LEFT
+                || refusal.code() == RefusalCode.REGION_NOT_JOINED
+                || refusal.code() == RefusalCode.REGION_NAME_TAKEN;
     }
 
     private void update(DirectoryStore.Change change, Consumer<Answer> onResponse) {
@@ -179,7 +181,7 @@ final class RegionDiscovery {
     /** Merges the rows that {@code region} has sent in a join; returns the refusal, or null. */
     @Nullable
     Refusal mergeJoin(DirectoryMerge merge, String region, List<FederatedRegion> rows, boolean isByOperator) {
-        return merge.merge(sender(region), rows, isByOperator ? Cause.OPERATOR_JOIN : Cause.CONFIGURED_JOIN);
+        return merge.merge(sender(region, rows), rows, isByOperator ? Cause.OPERATOR_JOIN : Cause.CONFIGURED_JOIN);
     }
 
     /** Records that a region has left. The others learn of it by gossip, and the region itself when it sends some. */
@@ -202,12 +204,13 @@ final class RegionDiscovery {
                 onResponse);
     }
 
-    private DirectoryMerge.Sender sender(String region) {
+    private DirectoryMerge.Sender sender(String region, List<FederatedRegion> rows) {
         return new DirectoryMerge.Sender(
                 region,
                 clockMs.getAsLong() - heardMs.getOrDefault(region, startMs) >= SILENT_MS,
-                KnownRegions.configured(config, region).stream()
-                        .map(Server::address)
+                rows.stream()
+                        .filter(row -> row.name().equals(region))
+                        .flatMap(row -> peers.reachedAddresses(row).stream())
                         .toList());
     }
 

@@ -30,8 +30,8 @@ import org.agrona.ExpandableArrayBuffer;
 
 /**
  * The links with servers of other regions: whom this server dials, and which links speak for their region. A link of a
- * region that has left, or of a second cluster with a known name, carries nothing but {@link DirectoryMessage}s. Owned
- * by the leader agent, except where a method says otherwise.
+ * region that is unknown or has left, or of a second cluster with a known name, carries nothing but
+ * {@link DirectoryMessage}s. Owned by the leader agent, except where a method says otherwise.
  */
 final class RegionPeers {
     /** What both ends of a link have said in their {@link DirectoryMessage.Hello}; 0 = nothing. */
@@ -136,6 +136,17 @@ final class RegionPeers {
     boolean isAdmitted(Link link) {
         Claims claims = links.get(link);
         return claims != null && store.known().admits(link.peer().region(), claims.received);
+    }
+
+    /** The addresses that this server has dialled for the region of {@code row}, and at which that cluster responds. */
+    List<String> reachedAddresses(FederatedRegion row) {
+        return links.entrySet().stream()
+                .filter(link -> link.getValue().received == row.identity().id())
+                .map(Map.Entry::getKey)
+                .filter(link -> link.peer().region().equals(row.name()))
+                .map(Link::dialledAddress)
+                .filter(address -> !address.isEmpty())
+                .toList();
     }
 
     /** The other regions with their servers. Any thread. */

@@ -262,7 +262,7 @@ final class ServerWiring {
                 config, raft, agentWiring.published(), leader, world.entropy().get());
         RegionFederation directory = new RegionFederation(config, lane, failStop, leader, store, world.clock());
         ExternalLinks forward =
-                new ExternalLinks(config, lane, network.credentials() != null, failStop, leader, directory);
+                new ExternalLinks(config, lane, network.credentials() != null, failStop, leader, directory, raft);
         try {
             forward.open();
             return forward;

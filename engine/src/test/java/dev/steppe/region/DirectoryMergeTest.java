@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
@@ -36,14 +37,23 @@ final class DirectoryMergeTest {
     private final class Cluster {
         private final String name;
         private DirectoryMerge directory;
+        private Set<String> configuredNames = Set.of();
         private boolean findsOthersSilent;
+        /** False for a copy that merely has the addresses in its configuration. */
+        private boolean isAtItsAddresses = true;
 
         private Cluster(String name, String... addresses) {
             this.name = name;
             long id = nextId++;
             directory = new DirectoryMerge(
-                    new FederatedRegion(name, new Identity(id, id, 7), Standing.FIRST, 1, servers(addresses)),
-                    new TreeMap<>());
+                    new FederatedRegion(name, new Identity(id, id, 7), Standing.FIRST, 1, servers(addresses), false),
+                    new TreeMap<>(),
+                    configuredNames);
+        }
+
+        private void configure(String... otherRegions) {
+            configuredNames = Set.of(otherRegions);
+            directory = new DirectoryMerge(row(name), directory.rows(), configuredNames);
         }
 
         private FederatedRegion row(String region) {
@@ -62,34 +72,45 @@ final class DirectoryMergeTest {
         }
 
         private void moveTo(String... addresses) {
-            directory = new DirectoryMerge(row(name).withServers(servers(addresses)), directory.rows());
+            directory =
+                    new DirectoryMerge(row(name).withServers(servers(addresses)), directory.rows(), configuredNames);
         }
 
         private Cluster restoredAt(String... addresses) {
             Cluster restored = new Cluster(name, addresses);
             Identity identity = new Identity(nextId++, row(name).identity().lineage(), 8);
             restored.directory = new DirectoryMerge(
-                    new FederatedRegion(name, identity, row(name).standing(), 1, servers(addresses)), directory.rows());
+                    new FederatedRegion(name, identity, row(name).standing(), 1, servers(addresses), true),
+                    directory.rows(),
+                    configuredNames);
             return restored;
         }
 
         private @Nullable RefusalCode hears(Cluster sender) {
-            return hears(sender.name, sender.rows(), Cause.GOSSIP);
+            return hears(sender, sender.rows(), Cause.GOSSIP);
         }
 
-        private @Nullable RefusalCode hears(String sender, List<FederatedRegion> rows, Cause cause) {
+        private @Nullable RefusalCode hears(Cluster sender, List<FederatedRegion> rows, Cause cause) {
+            FederatedRegion known = directory.rows().get(sender.name);
+            List<String> reached = sender.row(sender.name).servers().stream()
+                    .filter(server -> sender.isAtItsAddresses
+                            && known != null
+                            && known.servers().contains(server))
+                    .map(Server::address)
+                    .toList();
             DirectoryMerge merge = directory.copy();
-            Refusal refusal = merge.merge(new DirectoryMerge.Sender(sender, findsOthersSilent, List.of()), rows, cause);
+            Refusal refusal =
+                    merge.merge(new DirectoryMerge.Sender(sender.name, findsOthersSilent, reached), rows, cause);
             directory = refusal == null ? merge : directory;
             return refusal == null ? null : refusal.code();
         }
 
         private @Nullable RefusalCode joins(Cluster other, Cause cause) {
             DirectoryMerge beforeTrial = other.directory;
-            RefusalCode refusal = other.hears(name, rows(), cause);
+            RefusalCode refusal = other.hears(this, rows(), cause);
             other.directory = beforeTrial;
-            refusal = refusal == null ? hears(other.name, other.rows(), cause) : refusal;
-            return refusal == null ? other.hears(name, rows(), cause) : refusal;
+            refusal = refusal == null ? hears(other, other.rows(), cause) : refusal;
+            return refusal == null ? other.hears(this, rows(), cause) : refusal;
         }
     }
 
@@ -102,7 +123,41 @@ final class DirectoryMergeTest {
     private void federate() {
         assertNull(west.joins(east, Cause.OPERATOR_JOIN));
         assertNull(north.joins(west, Cause.CONFIGURED_JOIN));
+        assertNull(east.hears(west));
         assertNull(east.hears(north));
+    }
+
+    private static void gossipBothWays(Cluster first, Cluster second) {
+        assertNull(first.hears(second));
+        assertNull(second.hears(first));
+    }
+
+    @Test
+    void refusesARegionThatOnlyNamesThisOne() {
+        west.configure("east");
+        assertEquals(RefusalCode.REGION_NOT_JOINED, east.hears(west));
+        assertNull(north.joins(east, Cause.OPERATOR_JOIN));
+        assertEquals(RefusalCode.REGION_NOT_JOINED, east.hears(west));
+        assertEquals(List.of("east", "north"), east.members());
+    }
+
+    @Test
+    void configuredRegionsAreIntroducedToEachOtherOnlyByAJoin() {
+        east.configure("west", "north");
+        for (Cluster spoke : List.of(west, north, west)) {
+            spoke.configure("east");
+            gossipBothWays(east, spoke);
+        }
+        assertEquals(List.of("east", "west"), west.members());
+        assertEquals(RefusalCode.REGION_NOT_JOINED, north.hears(west));
+
+        Cluster south = new Cluster("south", "s1");
+        assertNull(south.joins(east, Cause.OPERATOR_JOIN));
+        gossipBothWays(east, south);
+        gossipBothWays(east, west);
+        gossipBothWays(south, west);
+        assertEquals(List.of("east", "north", "south", "west"), south.members());
+        assertEquals(List.of("east", "south", "west"), west.members());
     }
 
     @Test
@@ -125,7 +180,7 @@ final class DirectoryMergeTest {
             List<FederatedRegion> rows = sender.rows();
             all.stream()
                     .filter(receiver -> !receiver.name.equals(sender.name))
-                    .forEach(receiver -> sent.add(() -> assertNull(receiver.hears(sender.name, rows, Cause.GOSSIP))));
+                    .forEach(receiver -> sent.add(() -> assertNull(receiver.hears(sender, rows, Cause.GOSSIP))));
             sent.get(random.nextInt(sent.size())).run();
         }
         while (!sent.isEmpty()) {
@@ -166,6 +221,7 @@ final class DirectoryMergeTest {
         east.directory.remove("west");
         assertEquals(RefusalCode.REGION_LEFT, east.hears(west));
         assertNull(east.joins(west, Cause.OPERATOR_JOIN));
+        assertNull(east.hears(west));
         assertEquals(east.rows(), west.rows());
         assertFalse(east.row("west").hasLeft());
     }
@@ -193,14 +249,51 @@ final class DirectoryMergeTest {
     @Test
     void aRestoredRegionSucceedsTheOriginalOnlyOnceThatIsSilent() {
         federate();
-        Cluster restored = west.restoredAt("r1");
+        Cluster restored = west.restoredAt("w1");
         assertEquals(RefusalCode.REGION_NAME_TAKEN, east.hears(restored));
         east.findsOthersSilent = true;
         assertNull(east.hears(restored));
         assertNull(restored.hears(east));
+        assertNull(north.hears(east));
         assertNull(north.hears(restored));
-        assertEquals(servers("r1"), north.row("west").servers());
+        assertEquals(servers("w1"), north.row("west").servers());
+        west.moveTo("w2", "w3");
         assertEquals(RefusalCode.REGION_NAME_TAKEN, north.hears(west));
+    }
+
+    @Test
+    void aCopyElsewhereSucceedsASilentRegionOnlyByAnOperatorsJoin() {
+        federate();
+        Cluster copy = west.restoredAt("w1", "w2", "w3");
+        copy.isAtItsAddresses = false;
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, copy.joins(east, Cause.OPERATOR_JOIN));
+        east.findsOthersSilent = true;
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, east.hears(copy));
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, copy.joins(east, Cause.CONFIGURED_JOIN));
+        assertNull(copy.joins(east, Cause.OPERATOR_JOIN));
+        assertTrue(east.row("west").isSameCluster(copy.row("west")));
+    }
+
+    @Test
+    void copiesThatHaveAdmittedEachOtherSucceedNoOriginal() {
+        federate();
+        Cluster copyOfEast = east.restoredAt("c1");
+        Cluster copyOfWest = west.restoredAt("d1");
+        copyOfEast.findsOthersSilent = true;
+        copyOfWest.findsOthersSilent = true;
+        assertNull(copyOfEast.joins(copyOfWest, Cause.OPERATOR_JOIN));
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, north.hears(copyOfWest));
+        assertEquals(RefusalCode.REGION_NAME_TAKEN, north.hears(copyOfEast));
+    }
+
+    @Test
+    void aRestoreDoesNotUndoADepartureThatIsStillOnItsWay() {
+        federate();
+        east.directory.remove("west");
+        assertNull(north.hears(west.restoredAt("w1", "w2", "w3")));
+        gossipBothWays(east, north);
+        assertEquals(List.of("east", "north"), east.members());
+        assertEquals(List.of("east", "north"), north.members());
     }
 
     @Test
@@ -208,6 +301,7 @@ final class DirectoryMergeTest {
         federate();
         assertEquals(RefusalCode.REGION_NAME_TAKEN, east.hears(new Cluster("west", "w1")));
         Cluster rebuilt = new Cluster("west", "w1", "w2", "w9");
+        rebuilt.configure("east");
         assertNull(rebuilt.hears(east));
         assertNull(east.hears(rebuilt));
         assertTrue(east.row("west").isSameCluster(rebuilt.row("west")));

@@ -122,6 +122,12 @@ final class ReplicatedEnginesTest {
             }
             must(east.stopEverywhere(SHOP, false));
             assertEquals(1, east.pendingStops().size());
+            Engine local = east.withToken(east.acls()
+                    .createToken(AclToken.Spec.management("east only"), Duration.ZERO)
+                    .join()
+                    .secret());
+            assertRefused("needs a global token", local.removeRegion("west"));
+            assertRefused("needs a global token", local.joinRegion(ofWest));
             must(east.removeRegion("west"));
             Eventually.equal(List.of(), east::pendingStops);
         }

@@ -79,6 +79,13 @@ final class AuthoritativeRegionTest {
         send(403, east, ofWest, "GET", "/v1/jobs", "");
         send(404, west, ofWest, "GET", "/v1/acl/policy/readers", "");
         assertEquals("disabled", state(west, ofWest));
+
+        // Neither may a local token change the federation.
+        String local =
+                token(east, ofEast, "/v1/acl/token", "{'Type':'management'}").secret();
+        for (String change : List.of("force-leave?node=west", "join?address=127.0.0.1:" + (firstPort + 5))) {
+            assertTrue(send(403, east, local, "PUT", "/v1/agent/" + change, "").contains("needs a global token"));
+        }
     }
 
     /**

@@ -93,6 +93,8 @@ final class JoiningRegionsTest {
         AgentProcess westAgent = start(WEST, "west", alone(WEST));
         ApiClient west = LocalAgents.ready(westAgent);
         awaitRegions(west, "north", "west");
+        String ofWest = "region = \"west\"\nclient {\nenabled = true\nservers = [\"%s\"]\n}\n";
+        ApiClient client = LocalAgents.ready(agents.start("client", ofWest.formatted(address(WEST, 0))));
         awaitRegions(east, "east");
 
         String error = join(east, WEST, 0).path("error").asText();
@@ -123,6 +125,9 @@ final class JoiningRegionsTest {
         Eventually.equal(
                 address(NEW_WEST, 0),
                 () -> east.read("/v1/status/leader?region=west").asText());
+        // The only server that the client was configured with is gone.
+        Eventually.equal(
+                address(NEW_WEST, 0), () -> client.read("/v1/status/leader").asText());
 
         assertEquals(
                 404,

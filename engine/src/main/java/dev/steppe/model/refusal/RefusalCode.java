@@ -197,9 +197,15 @@ public enum RefusalCode {
     // Federation
     REGION_NAME_TAKEN(
             Category.WRONG_STATE,
-            "two clusters are called {region}, one at {known} and one at {second}: rename one of them, or remove the"
-                    + " one that is lost with server force-leave {region}"),
+            "two clusters are called {region}, one at {known} and one at {second}: rename one of them. If the first"
+                    + " is lost, run server join for its restored copy, or else server force-leave {region}"),
     REGION_LEFT(Category.WRONG_STATE, "region {region} has left the federation: admit it again with server join"),
+    REGION_NOT_JOINED(
+            Category.WRONG_STATE,
+            "region {region} is not federated with {other}: run server join, or give each an other_region block for"
+                    + " the other"),
+    FEDERATION_NEEDS_GLOBAL_TOKEN(
+            Category.FORBIDDEN, "Permission denied: joining or removing a region needs a global token"),
     REGION_UNKNOWN(Category.NOT_FOUND, "region {region} is not in the federation: server members lists the regions"),
     REGION_IS_OWN(Category.INVALID_REQUEST, "region {region} cannot remove itself: send this to another region"),
     REGION_NOT_FEDERATING(Category.WRONG_STATE, "region {region} is configured with a fixed set of other regions"),

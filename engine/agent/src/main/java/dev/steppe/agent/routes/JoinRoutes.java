@@ -1,6 +1,7 @@
 package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
 import dev.steppe.agent.config.HostAddress;
@@ -11,12 +12,15 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess.OtherRegion;
+import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.ChangeMembers;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.gateway.GatewayMessage.MemberState;
 import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.model.acl.Capability;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -50,6 +54,9 @@ final class JoinRoutes {
                 call.query().texts("address").stream().map(JoinRoutes::address).toList();
         if (addresses.isEmpty() || addresses.size() > ADDRESSES_MAX) {
             throw new RequestRefused(BAD_REQUEST, "missing address to join: name 1 to " + ADDRESSES_MAX + " servers");
+        }
+        if (!TokenRules.isGlobal(call.rights())) {
+            throw needsGlobalToken();
         }
         List<CompletableFuture<String>> errors =
                 addresses.stream().map(address -> join(call.region(), address)).toList();
@@ -100,6 +107,9 @@ final class JoinRoutes {
             }
             requireOnlyServer(own.access().places().regions().get(region), region, node);
         }
+        if (!TokenRules.isGlobal(call.rights())) {
+            throw call.regions().allNames().contains(region) ? needsGlobalToken() : unknown(node);
+        }
         return own.accepted(own.access().removeRegion(region)).thenApply(done -> new Written(0, null));
     }
 
@@ -134,6 +144,12 @@ final class JoinRoutes {
                     return region.request(id -> new ChangeMembers(id, MemberChange.REMOVE, member.memberId()));
                 })
                 .thenApply(done -> new Written(0, null));
+    }
+
+    /** A join or a departure changes every region, and starts or ends the replication of tokens. */
+    private static RequestRefused needsGlobalToken() {
+        return new RequestRefused(
+                FORBIDDEN, Refusal.of(RefusalCode.FEDERATION_NEEDS_GLOBAL_TOKEN).message());
     }
 
     private static RequestRefused unknown(String node) {

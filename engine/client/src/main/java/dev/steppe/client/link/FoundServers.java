@@ -171,6 +171,11 @@ final class FoundServers {
         });
     }
 
+    /** The leader or a proxy reports that the members have changed. */
+    void onAnnouncement(Answer servers) {
+        onResponse(NONE, servers);
+    }
+
     /** {@code memberId} has responded; -1 = any server. */
     private void onResponse(int memberId, Answer response) {
         if (response instanceof Proxy proxy) {

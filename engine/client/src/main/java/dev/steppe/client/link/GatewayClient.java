@@ -63,11 +63,16 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
         requests = new LeaderRequests(
                 new ProxyRoute(), new LeaderRequests.Patience(timeoutMs, timeoutMs, true), this::nowMs);
         found = new FoundServers(
-                transport,
-                event -> inbox.offer(() -> event.deliver(requests)),
-                requests,
-                () -> nextRequestId++,
-                onFound);
+                transport, event -> inbox.offer(() -> deliver(event)), requests, () -> nextRequestId++, onFound);
+    }
+
+    private void deliver(LinkEvent event) {
+        if (event instanceof LinkEvent.Answered answered
+                && answered.answer().requestId() == LinkEvent.Answered.ANNOUNCEMENT_ID) {
+            found.onAnnouncement(answered.answer());
+        } else {
+            event.deliver(requests);
+        }
     }
 
     private long nowMs() {
@@ -113,7 +118,7 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
     public void onStart() {
         for (ServerLane server : servers) {
             Predicate<LinkEvent> owner = event -> inbox.offer(() -> {
-                event.deliver(requests);
+                deliver(event);
                 found.onConfigured(server.address(), event);
             });
             if (server.memberId() == UNKNOWN_ID) {
