@@ -19,17 +19,35 @@ import org.jspecify.annotations.Nullable;
  * @param wasDenied whether the other region has ever denied the token; a later deletion must not overturn that
  */
 public record StopIntent(StopGlobally command, String tokenHash, String refusal, boolean wasDenied) {
-    /** The region that is to stop a job. */
-    public record Key(String region, JobKey job) {
+    private static final String STOP = ":stop";
+    private static final String PURGE = ":purge";
+
+    /**
+     * The region that is to stop a job. A purge has a row of its own: a later stop must neither replace it, nor extend
+     * it to later versions.
+     */
+    public record Key(String region, JobKey job, boolean isPurge) {
+        /** The keys of the stop and of the purge. */
+        public static List<Key> both(String region, JobKey job) {
+            return List.of(new Key(region, job, false), new Key(region, job, true));
+        }
+
+        private String text() {
+            return KeyCodec.ofJob(job) + region + (isPurge ? PURGE : STOP);
+        }
+
         private static @Nullable Key parse(String text) {
             JobKey job = KeyCodec.jobOf(text);
-            return job == null ? null : new Key(text.substring(text.lastIndexOf('/') + 1), job);
+            boolean isPurge = text.endsWith(PURGE);
+            return job == null || !(isPurge || text.endsWith(STOP))
+                    ? null
+                    : new Key(text.substring(text.lastIndexOf('/') + 1, text.lastIndexOf(':')), job, isPurge);
         }
     }
 
     public static final KeyValueTable<Key, StopIntent> TABLE = new KeyValueTable<>(
             "global-stop/",
-            new KeyCodec<>(key -> KeyCodec.ofJob(key.job) + key.region, Key::parse),
+            new KeyCodec<>(Key::text, Key::parse),
             RowCodec.json(1, StopIntent::fields, StopIntent::of),
             KeyValueTable.Owner.none());
 

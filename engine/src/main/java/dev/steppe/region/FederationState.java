@@ -158,7 +158,7 @@ public final class FederationState {
         inbound = new InboundRequests(directory.own());
         changes = new RolloutChanges(directory);
         submissions = new PendingSubmissions(directory);
-        stops = new GlobalStops(directory, requests, inbound::unansweredToken);
+        stops = new GlobalStops(directory, requests, inbound::unansweredToken, timing.requestMs());
     }
 
     /** Sets how the requests of other regions are checked from now on. */
@@ -250,8 +250,12 @@ public final class FederationState {
         }
     }
 
-    /** The command that stops a job in all regions. Call {@link #stopRecorded} when it has been applied. */
+    /**
+     * The command that stops a job in all regions. Call {@link #stopRecorded} when it has been applied. A submission of
+     * the job that is under way here is withdrawn.
+     */
     public Command globalStop(Command.DeregisterJob stop, long timeMs, String tokenHash, StateView view) {
+        submissions.stop(stop.job());
         return stops.record(stop, timeMs, tokenHash, view);
     }
 
@@ -502,8 +506,17 @@ public final class FederationState {
             onView(request.intentId, region, viewResponse.view(), output);
         } else if (request.request instanceof CommandRequest
                 && response instanceof RegionMessage.CommandResponse done) {
+            // The watcher withdraws a version everywhere if one region refuses to stage it.
             output.addEvent(
-                    new RolloutEvent.Answered(request.intentId, region, done.outcome(), done.view(), done.detail()));
+                    request.isRegistration && submissions.isStopped(jobOf(request.request))
+                            ? new RolloutEvent.Answered(
+                                    request.intentId,
+                                    region,
+                                    VerbOutcome.REFUSED,
+                                    null,
+                                    "it was stopped in all regions meanwhile")
+                            : new RolloutEvent.Answered(
+                                    request.intentId, region, done.outcome(), done.view(), done.detail()));
         } else if (response instanceof RegionMessage.Denied denied) {
             denied(request, denied, output);
         } else {

@@ -51,6 +51,9 @@ final class GlobalStops {
     /** Why a stop waits: the later version may be withdrawn. */
     static final String LATER_IS_STAGED = "a later version waits for its turn";
 
+    /** Why a stop waits although the region has nothing left to stop. */
+    private static final String EARLIER_MAY_ARRIVE = "an earlier submission may still arrive there";
+
     /** Requests in flight to one region; further stops wait, so that a region that is away costs little. */
     private static final int ATTEMPTS_MAX_COUNT = 256;
 
@@ -64,15 +67,18 @@ final class GlobalStops {
     private final RegionDirectory directory;
     private final PendingRequests requests;
     private final LongSupplier proposalTokens;
+    /** After its first region, a submission stages its version in all others within this time, or is withdrawn. */
+    private final long stagingMaxMs;
     /** When each row is read next, by its stored key. */
     private final DeadlineQueue<String> due = new DeadlineQueue<>();
     /** The attempts whose requests are in flight, by region and sequence number. */
     private final TreeMap<String, TreeMap<Long, Attempt>> attempts = new TreeMap<>();
 
-    GlobalStops(RegionDirectory directory, PendingRequests requests, LongSupplier proposalTokens) {
+    GlobalStops(RegionDirectory directory, PendingRequests requests, LongSupplier proposalTokens, long requestMs) {
         this.directory = directory;
         this.requests = requests;
         this.proposalTokens = proposalTokens;
+        stagingMaxMs = 3 * requestMs; // The first region's response, a request to another, and its repetition.
     }
 
     /**
@@ -89,7 +95,8 @@ final class GlobalStops {
         List<Write> writes = new ArrayList<>();
         for (String region : directory.regions()) {
             if (!directory.isOwn(region)) {
-                writes.add(StopIntent.TABLE.put(new StopIntent.Key(region, stop.job()), intent, Command.ANY_INDEX));
+                StopIntent.Key key = new StopIntent.Key(region, stop.job(), stop.purge());
+                writes.add(StopIntent.TABLE.put(key, intent, Command.ANY_INDEX));
             }
         }
         if (writes.isEmpty()) {
@@ -125,7 +132,7 @@ final class GlobalStops {
 
     /** The entry of {@link #record} was applied. */
     void recorded(JobKey job) {
-        directory.regions().forEach(region -> schedule(new StopIntent.Key(region, job), 0));
+        directory.regions().forEach(region -> StopIntent.Key.both(region, job).forEach(key -> schedule(key, 0)));
     }
 
     long nextDeadlineMs() {
@@ -163,14 +170,18 @@ final class GlobalStops {
             return;
         }
         if (response instanceof ViewResponse seen) {
-            onView(attempt, covering(attempt.intent.command(), seen.view(), view), seen.view(), nowMs, output);
+            onView(attempt, seen.view(), view, nowMs, output);
         } else if (response instanceof Denied && request.request instanceof ViewRequest) {
             // Only a region at our level denies, and it confirms a stop that leaves it nothing to do.
             request(attempt, attempt.intent.command(), nowMs, output);
         } else if (response instanceof Denied denied) {
             retryWith(attempt, attempt.intent.withRefusal(denied.message(), true), nowMs, output);
         } else if (response instanceof CommandResponse done && request.request instanceof CommandRequest sent) {
-            onOutcome(attempt, sent.command(), done, nowMs, output);
+            if (sent.command() instanceof StopGlobally && isFinal(done.outcome())) {
+                confirm(attempt, done.view(), view, nowMs, output);
+            } else {
+                retryAfter(attempt, done, nowMs, output);
+            }
         } else {
             schedule(attempt.key, nowMs);
         }
@@ -187,10 +198,11 @@ final class GlobalStops {
                 : command;
     }
 
-    private void onView(Attempt attempt, StopGlobally command, RegionView view, long nowMs, FederationOutput output) {
+    private void onView(Attempt attempt, RegionView view, StateView own, long nowMs, FederationOutput output) {
+        StopGlobally command = covering(attempt.intent.command(), view, own);
         boolean isRunning = view.stagedVersion() >= 0 || (!view.regions().isEmpty() && !view.stopped());
         if (!isRunning && (view.regions().isEmpty() || !command.stop().purge())) {
-            finish(attempt, nowMs, output);
+            confirm(attempt, view, own, nowMs, output);
         } else if (ApplyRule.STOPS_GLOBALLY.holdsAt(view.level())) {
             request(attempt, command, nowMs, output);
         } else if (isRunning) {
@@ -231,14 +243,38 @@ final class GlobalStops {
         }
     }
 
-    private void onOutcome(
-            Attempt attempt, Command sent, CommandResponse response, long nowMs, FederationOutput output) {
+    private static boolean isFinal(VerbOutcome outcome) {
+        return outcome != VerbOutcome.REFUSED && outcome != VerbOutcome.UNKNOWN;
+    }
+
+    private void retryAfter(Attempt attempt, CommandResponse response, long nowMs, FederationOutput output) {
         if (response.outcome() == VerbOutcome.REFUSED) {
             postpone(attempt, response.detail(), nowMs, output);
-        } else if (sent instanceof StopGlobally && response.outcome() != VerbOutcome.UNKNOWN) {
-            finish(attempt, nowMs, output);
         } else {
             schedule(attempt.key, response.outcome() == VerbOutcome.APPLIED ? nowMs : nowMs + RETRY_MS);
+        }
+    }
+
+    /**
+     * The region has nothing left to stop. That is final unless the stop has overtaken a submission: it has cancelled a
+     * version here that lists the region, and may still be on its way there.
+     */
+    private void confirm(
+            Attempt attempt, @Nullable RegionView other, StateView own, long nowMs, FederationOutput output) {
+        long version = attempt.intent.command().version();
+        Deployment newest = RegionViews.rolloutDeployment(own, attempt.key.job(), "");
+        RolloutMembership rollout = newest == null ? null : newest.membership();
+        boolean mayArrive = newest != null
+                && rollout != null
+                && newest.reason() == StatusReason.STOPPED
+                && newest.version().jobVersion() == version
+                && rollout.regions().contains(attempt.key.region())
+                && nowMs < rollout.statusSinceMs() + stagingMaxMs
+                && (other == null || other.highestVersion() < version);
+        if (mayArrive) {
+            postpone(attempt, EARLIER_MAY_ARRIVE, nowMs, output);
+        } else {
+            finish(attempt, nowMs, output);
         }
     }
 

@@ -27,6 +27,7 @@ final class PendingSubmissions {
         private final TreeMap<String, Integer> pairs = new TreeMap<>();
 
         private Effect.@Nullable Denied denial;
+        private boolean isStopped;
 
         private Open(long clientToken, Submission submission) {
             this.clientToken = clientToken;
@@ -117,6 +118,19 @@ final class PendingSubmissions {
                 .map(OpenCommand::tokenHash)
                 .findFirst()
                 .orElse("");
+    }
+
+    /** The job is being stopped in all regions, which its open submission must not undo. */
+    void stop(JobKey job) {
+        Open pending = submissionOf(job);
+        if (pending != null) {
+            pending.isStopped = true;
+        }
+    }
+
+    boolean isStopped(JobKey job) {
+        Open pending = submissionOf(job);
+        return pending != null && pending.isStopped;
     }
 
     /** A region has denied a request about the job. If the job lists it, that is why the submission fails. */

@@ -13,6 +13,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.region.FederationOutput.Effect;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,20 @@ final class GlobalStopTest {
         world.runUntil(
                 "successful",
                 () -> world.statuses(rollout, regions).stream().allMatch(DeploymentStatus.SUCCESSFUL::equals));
+    }
+
+    /** Stages a version that was submitted a second ago, without a watcher that would stage it elsewhere. */
+    private void stage(String region, String rolloutId, Job job, long version) {
+        List<String> regions = job.multiregion().regionNames();
+        JobVersion current = world.region(region).view().job(WorldJobs.APP);
+        world.apply(
+                region,
+                new Command.StageJob(
+                        Interpolation.copyFor(job, job.multiregion().regions().get(regions.indexOf(region))),
+                        version,
+                        current == null ? 0 : current.indexes().jobModifyIndex(),
+                        new RolloutMembership(rolloutId, region, regions, 1, OnFailure.DEFAULT, 1, TEN_MINUTES_MS, 0),
+                        world.nowMs() - 1_000));
     }
 
     private List<String> pendingIn(String region) {
@@ -144,16 +159,7 @@ final class GlobalStopTest {
     void stopsAVersionThatItsRegionHasLostInARestore() {
         List<String> regions = List.of("b", "a");
         rollOut("a", "v0", regions);
-        Job lost = WorldJobs.app("lost", regions, 1, OnFailure.DEFAULT, false);
-        long checkIndex = world.region("b").view().job(WorldJobs.APP).indexes().jobModifyIndex();
-        world.apply(
-                "b",
-                new Command.StageJob(
-                        Interpolation.copyFor(lost, lost.multiregion().regions().get(0)),
-                        1,
-                        checkIndex,
-                        new RolloutMembership("lost", "b", regions, 1, OnFailure.DEFAULT, 1, TEN_MINUTES_MS, 0),
-                        world.nowMs()));
+        stage("b", "lost", WorldJobs.app("lost", regions, 1, OnFailure.DEFAULT, false), 1);
         world.apply("b", new Command.MoveRollout(RolloutVerb.RUN, "lost", WorldJobs.APP, 1, StatusReason.NONE, "b"));
         assertEquals(List.of("v0", "lost", "absent"), states());
 
@@ -200,6 +206,68 @@ final class GlobalStopTest {
         awaitPending("a");
         world.settle();
         assertEquals(List.of("v1", "v1", "v1"), states());
+    }
+
+    @Test
+    void aLaterStopLeavesAPendingPurgeInPlace() {
+        rollOut("a", "v0", ALL);
+        world.cutOff.add("c");
+        world.stopEverywhere("a", true, 0);
+        world.stopEverywhere("a", false, 0);
+        awaitPending("a", "c", "c");
+
+        world.cutOff.clear();
+        awaitPending("a");
+        assertEquals(List.of("absent", "absent", "absent"), states());
+    }
+
+    @Test
+    void aPendingPurgeSparesTheVersionThatALaterStopStops() {
+        rollOut("a", "v0", ALL);
+        world.cutOff.add("a");
+        world.stopEverywhere("a", true, 0);
+        rollOut("b", "v1", List.of("b", "c"));
+        world.stopEverywhere("a", false, 0);
+
+        world.cutOff.clear();
+        awaitPending("a");
+        assertEquals(List.of("absent", "stopped", "stopped"), states());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void withdrawsASubmissionThatIsUnderWayInItsRegion(long seed) {
+        world = new RolloutWorld(seed, ALL);
+        long token = world.submit("b", WorldJobs.app("v0", ALL, 0, OnFailure.DEFAULT, false));
+        world.stopEverywhere("b", seed % 2 == 0, 0);
+        world.runFor(60_000);
+        assertEquals(
+                new Effect.Refused(token, "region a did not register the job: it was stopped in all regions meanwhile"),
+                world.responses.get(token));
+        assertEquals(List.of("absent", "absent", "absent"), states());
+        assertEquals(List.of(), pendingIn("b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waitsForAVersionThatItHasOvertakenOnTheWayToAnotherRegion(boolean purge) {
+        Job job = WorldJobs.app("v0", List.of("c", "a"), 1, OnFailure.DEFAULT, false);
+        stage("a", "slow", job, 0);
+        world.stopEverywhere("a", purge, 0);
+        awaitPending("a", "c an earlier submission may still arrive there");
+
+        stage("c", "slow", job, 0);
+        world.apply("c", new Command.MoveRollout(RolloutVerb.RUN, "slow", WorldJobs.APP, 0, StatusReason.NONE, "c"));
+        awaitPending("a");
+        assertEquals(List.of("absent", "absent", purge ? "absent" : "stopped"), states());
+    }
+
+    @Test
+    void endsItsWaitForAVersionThatNeverArrives() {
+        stage("a", "lost", WorldJobs.app("v0", List.of("c", "a"), 1, OnFailure.DEFAULT, false), 0);
+        world.stopEverywhere("a", false, 0);
+        awaitPending("a", "c an earlier submission may still arrive there");
+        awaitPending("a");
     }
 
     @Test

@@ -77,6 +77,7 @@ final class GlobalStopRoutes {
         return pendingOf(job, state).stream()
                 .map(stop -> "region " + stop.region() + " has not confirmed the stop yet, and is told until it does"
                         + (stop.refusal().isEmpty() ? "" : ": " + stop.refusal()))
+                .distinct()
                 .collect(Collectors.joining("\n"));
     }
 

@@ -54,7 +54,8 @@ final class StopChecker {
                 if (target.view().staged(SimJobs.APP) != null) {
                     continue; // A stop waits for the turn of a later version, which may need an operator.
                 }
-                if (StopIntent.readable(sender.view(), new StopIntent.Key(target.name(), SimJobs.APP)) != null) {
+                if (StopIntent.Key.both(target.name(), SimJobs.APP).stream()
+                        .anyMatch(key -> StopIntent.readable(sender.view(), key) != null)) {
                     return target.name() + " does not confirm the stop of " + sender.name();
                 }
                 if (runsVersionFromBefore(target, lastStopMs.getOrDefault(sender.name(), Long.MIN_VALUE))) {
