@@ -7,6 +7,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.StrategyFields;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.ValidJobs;
@@ -19,8 +20,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules for submitted jobs: {@link JobRules}, each condition must be satisfiable, and this JDK must know the time zone.
- * Apply checks only {@link JobRules}, so stored jobs stay valid.
+ * Rules for submitted jobs: {@link JobRules}, each condition must be satisfiable, this JDK must know the time zone, and
+ * a strategy in the meta must be valid. Apply checks only {@link JobRules}, so stored jobs stay valid.
  */
 public final class SubmissionRules {
     private static final String TIME_ZONE = "Periodic.TimeZone";
@@ -40,9 +41,31 @@ public final class SubmissionRules {
 
     private static List<JobProblem> check(Job job, @Nullable Job stored, ValidJobs valid) {
         List<JobProblem> problems = withTimeZone(JobRules.check(job, SATISFIABILITY, valid), job, "");
-        return problems.isEmpty() || stored == null
-                ? problems
-                : withTimeZone(JobRules.check(job, new Kept(stored)), job, timeZoneOf(stored));
+        if (!problems.isEmpty() && stored != null) {
+            problems = withTimeZone(JobRules.check(job, new Kept(stored)), job, timeZoneOf(stored));
+        }
+        return problems.isEmpty() ? checkStrategy(job) : problems;
+    }
+
+    /** The rules that an otherwise valid job violates by the strategy in its meta. */
+    public static List<JobProblem> checkStrategy(Job job) {
+        if (job.multiregion() == null) {
+            return List.of();
+        }
+        try {
+            Job whole = StrategyFields.NONE.complete(job);
+            return whole.equals(job)
+                    ? List.of()
+                    : JobRules.check(whole).stream()
+                            .map(problem -> ofMeta(problem.sentence()))
+                            .toList();
+        } catch (IllegalArgumentException wrongMeta) {
+            return List.of(ofMeta(String.valueOf(wrongMeta.getMessage())));
+        }
+    }
+
+    private static JobProblem ofMeta(String violation) {
+        return new JobProblem("Meta", "Meta sets an invalid strategy: " + violation);
     }
 
     private static List<JobProblem> withTimeZone(List<JobProblem> others, Job job, String keptTimeZone) {

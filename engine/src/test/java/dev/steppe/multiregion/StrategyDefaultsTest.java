@@ -3,6 +3,7 @@ package dev.steppe.multiregion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
@@ -90,9 +91,23 @@ final class StrategyDefaultsTest {
                                 IllegalArgumentException.class,
                                 () -> WatcherSettings.of(Map.of("strategy_" + name, value)))
                         .getMessage());
+        Job job = app(OnFailure.DEFAULT, Map.of("steppe_strategy_" + name, value));
+        assertEquals(
+                "Meta sets an invalid strategy: steppe_strategy_" + name + " " + message,
+                SubmissionRules.refusal(job, null));
         RolloutWorld world = new RolloutWorld(3, REGIONS);
-        long token = world.submit("a", app(OnFailure.DEFAULT, Map.of("steppe_strategy_" + name, value)));
+        long token = world.submit("a", job);
         assertEquals(new Effect.Refused(token, "steppe_strategy_" + name + " " + message), world.responses.get(token));
+    }
+
+    @Test
+    void validatesAStrategyInMetaByTheRulesOfTheBlock() {
+        Map<String, String> strict = Map.of("steppe_strategy_commit", "strict");
+        assertEquals("", SubmissionRules.refusal(app(OnFailure.FAIL_ALL, strict), null));
+        assertEquals(
+                "Meta sets an invalid strategy: Multiregion.Strategy.Commit is strict, which means all regions or none;"
+                        + " set OnFailure to fail_all",
+                SubmissionRules.refusal(app(OnFailure.DEFAULT, strict), null));
     }
 
     @Test

@@ -104,6 +104,11 @@ final class FederatedJobTest {
             assertEquals(
                     "None",
                     done(east, "PUT", "/v1/job/shop/plan", JOB).at("/Diff/Type").asText());
+            for (String path : List.of("/v1/validate/job", "/v1/job/shop/plan", "/v1/jobs")) {
+                String text = send(east, ROOT, "PUT", path, JOB.replace("'1m'", "'long'"))
+                        .text();
+                assertTrue(text.contains("Meta sets an invalid strategy: steppe_strategy_bake is"), path + ": " + text);
+            }
             String deployment =
                     done(east, "GET", "/v1/job/shop/deployment", "").path("ID").asText();
             for (String path : List.of("/v1/deployment/fail/" + deployment, "/v1/rollout/shop/abort")) {
@@ -121,6 +126,7 @@ final class FederatedJobTest {
             assertTrue(stop.path("Warnings").asText().startsWith("region west has not confirmed"), stop.toString());
             assertEquals(
                     "west", done(east, "GET", "/v1/stops", "").at("/0/Region").asText());
+            done(east, "DELETE", "/v1/job/shop?global=true", ""); // The purge stays pending.
             agents.end(first);
             LocalAgents.ready(start(agents, "west", ""));
             LocalAgents.ready(start(agents, "east", ""));

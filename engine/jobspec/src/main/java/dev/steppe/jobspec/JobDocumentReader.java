@@ -184,7 +184,9 @@ public final class JobDocumentReader {
             return null;
         }
         Job job = template.instance(new JobKey(template.key().namespace(), id), name.isEmpty() ? id : name, meta);
-        return JobRules.hasValidOwnFields(job, JobRules.Bounds.WIDE) ? job : null;
+        boolean isValid = JobRules.hasValidOwnFields(job, JobRules.Bounds.WIDE)
+                && SubmissionRules.checkStrategy(job).isEmpty();
+        return isValid ? job : null;
     }
 
     private static Lineage lineage(ObjectReader job) {

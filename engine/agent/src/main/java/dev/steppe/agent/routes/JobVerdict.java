@@ -15,7 +15,6 @@ import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.JobRequest;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.StrategyFields;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,16 +67,6 @@ record JobVerdict(List<String> errors, List<String> warnings) {
 
     JobVerdict withError(String error) {
         return new JobVerdict(Stream.concat(errors.stream(), Stream.of(error)).toList(), warnings);
-    }
-
-    /** Adds an error if the meta of {@code job} sets its strategy wrongly. */
-    JobVerdict withStrategyOf(Job job) {
-        try {
-            StrategyFields.NONE.complete(job);
-            return this;
-        } catch (IllegalArgumentException wrongMeta) {
-            return withError(String.valueOf(wrongMeta.getMessage()));
-        }
     }
 
     /** The response to a validation. */

@@ -250,11 +250,7 @@ final class JobWrites {
         }
         JobVerdict verdict = JobVerdict.of(request, region);
         verdict.refuseErrors();
-        try {
-            job = strategyDefaults.complete(job);
-        } catch (IllegalArgumentException wrongMeta) {
-            throw new RequestRefused(ERROR, String.valueOf(wrongMeta.getMessage()));
-        }
+        job = strategyDefaults.complete(job);
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
         return new Submitted(
                 stored == null ? job : StoredSpelling.of(job, stored.spec()),
@@ -519,9 +515,6 @@ final class JobWrites {
         // A file may be validated before its namespace is created.
         if (refusal != null && refusal.code() != RefusalCode.JOB_NAMESPACE_MISSING) {
             verdict = verdict.withError(region.refused(refusal, Operation.OTHER).message());
-        }
-        if (request.reading() instanceof JobReading.Accepted accepted) {
-            verdict = verdict.withStrategyOf(accepted.job());
         }
         return CompletableFuture.completedFuture(verdict.validation());
     }

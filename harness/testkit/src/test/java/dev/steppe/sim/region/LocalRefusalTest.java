@@ -71,7 +71,7 @@ final class LocalRefusalTest {
         assertEquals(RefusalCode.GLOBAL_TOKEN_REQUIRED, codeOf(send(new GatewayMessage.WithToken(local, stop))));
         assertEquals(RefusalCode.GLOBAL_TOKEN_REQUIRED, codeOf(send(new GatewayMessage.WithToken(local, abort))));
         assertEquals(RefusalCode.JOB_INVALID, codeOf(submit(global, job.withGroups(List.of()))));
-        assertEquals(RefusalCode.ROLLOUT_REFUSED, codeOf(submit(global, wrongMeta)));
+        assertEquals(RefusalCode.JOB_INVALID, codeOf(submit(global, wrongMeta)));
         world.run(10_000, () -> false);
         assertEquals(sentCount, world.sentCount());
 
