@@ -31,6 +31,11 @@ public record ReplicationHistory(List<Version> epochs, long hash) {
         /** Before the first version; part of every history. */
         public static final Version NONE = new Version(0, 0);
 
+        /** A version that no history contains; {@code index} is positive. */
+        public static Version outsideHistories(long index) {
+            return new Version(0, index);
+        }
+
         JsonFields fields() {
             return new JsonFields().put("Epoch", epoch).put("Index", index);
         }

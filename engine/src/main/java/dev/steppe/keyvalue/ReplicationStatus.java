@@ -46,8 +46,7 @@ public record ReplicationStatus(
             RowCodec.TEXT,
             (state, accessorId, row) -> AclTables.TOMBSTONES.stored(state, accessorId) == null);
 
-    /** A version that is part of no history. */
-    private static final Version UNKNOWN = new Version(0, Long.MAX_VALUE);
+    private static final Version UNKNOWN = Version.outsideHistories(Long.MAX_VALUE);
 
     /** Whether the region follows the authoritative region. */
     public enum Phase {

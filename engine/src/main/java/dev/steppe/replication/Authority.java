@@ -29,6 +29,13 @@ public record Authority(String region, String source) {
     /** Built once, as every request to a region without ACLs reads it. */
     private static final String COMPLETED_KEY = ReplicationStatus.COMPLETED.storedKey("");
 
+    /** The replicated tables. An array, so that the check of other rows, such as a job's source, allocates nothing. */
+    private static final Replicated[] TABLES = ReplicatedKind.ALL.stream()
+            .flatMap(kind -> kind.tables().stream().map(table -> new Replicated(kind, table)))
+            .toArray(Replicated[]::new);
+
+    private record Replicated(ReplicatedKind kind, KeyValueTable<String, ?> table) {}
+
     /** How a region follows the authoritative region. */
     public enum State {
         /** No region is authoritative. */
@@ -130,8 +137,9 @@ public record Authority(String region, String source) {
 
     /** What an operator must know of a divergence. */
     public String divergence() {
-        return "region " + source + " lacks changes that region " + region + " has copied, as after a restore or with"
-                + " empty servers; the copies are kept, and nothing is replicated: restore a newer backup of "
+        return "region " + source + " may lack changes that region " + region
+                + " has, as after a restore, with empty servers, or after a change of authoritative_region;"
+                + " the copies are kept, and nothing is replicated: restore a newer backup of "
                 + source + ", or accept its state with steppe acl replication resume --region " + region;
     }
 
@@ -151,7 +159,8 @@ public record Authority(String region, String source) {
             return check(state, ReplicatedKind.NODE_POOL, drop.name());
         }
         if (command instanceof Command.WriteKeyValues rows) {
-            for (Write write : rows.writes()) {
+            for (int i = 0; i < rows.writes().size(); i++) {
+                Write write = rows.writes().get(i);
                 ObjectKey key = write.kind() == Kind.CHECK ? null : objectOf(write.key());
                 Refusal refusal =
                         key == null || isLocal(key, write, rows) ? null : check(state, key.kind(), key.name());
@@ -183,12 +192,10 @@ public record Authority(String region, String source) {
     }
 
     private static @Nullable ObjectKey objectOf(String storedKey) {
-        for (ReplicatedKind kind : ReplicatedKind.ALL) {
-            for (KeyValueTable<String, ?> table : kind.tables()) {
-                String name = table.keyOf(storedKey);
-                if (name != null) {
-                    return new ObjectKey(kind, name);
-                }
+        for (Replicated replicated : TABLES) {
+            String name = replicated.table.keyOf(storedKey);
+            if (name != null) {
+                return new ObjectKey(replicated.kind, name);
             }
         }
         return null;

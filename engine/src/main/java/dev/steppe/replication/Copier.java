@@ -5,6 +5,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.keyvalue.ReplicationHistory;
+import dev.steppe.keyvalue.ReplicationHistory.Version;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.keyvalue.ReplicationStatus.Phase;
 import dev.steppe.model.acl.AclToken;
@@ -42,6 +43,9 @@ final class Copier {
     private @Nullable ReplicationHistory history;
     /** Null until the term knows better than the stored status. */
     private @Nullable String error;
+
+    /** Null unless the region was authoritative. */
+    private @Nullable Demotion demotion;
 
     private boolean hasStarted;
     private boolean hasWork;
@@ -135,6 +139,12 @@ final class Copier {
         if (offer == null) {
             return status;
         }
+        KeyValue ownHistory = ReplicationHistory.TABLE.stored(view, "");
+        if (ownHistory != null) {
+            // The successor may lack the last changes, so an operator must accept its state, as in any divergence.
+            batch.writes.addAll(demotion(view).next(view));
+            return status.at(Phase.DIVERGED, Version.outsideHistories(ownHistory.modifyIndex()), offer.head());
+        }
         if (!offer.contains(status.accepted())) {
             return status.at(Phase.DIVERGED, status.accepted(), offer.head());
         }
@@ -152,6 +162,14 @@ final class Copier {
                 .limit(SHOWN_DIFFERENCES_MAX)
                 .forEach(difference -> shown.put(difference.getKey().text(), difference.getValue()));
         return status.at(Phase.FOLLOWING, offer.head(), offer.head()).withDifferences(shown);
+    }
+
+    private Demotion demotion(StateView view) {
+        if (demotion == null) {
+            demotion = new Demotion(authority.region(), view);
+            demotion.keys().forEach(this::onChange);
+        }
+        return demotion;
     }
 
     /** ACLs change together, as far as they fit. Any other object may be in use, and has an entry of its own. */

@@ -17,13 +17,17 @@ import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.replication.Authority;
+import dev.steppe.state.StateView;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -84,18 +88,74 @@ final class FirstCopyTest {
         assertInstanceOf(Accepted.class, response());
     }
 
-    /** As in a region that was authoritative itself. */
+    private static String accessorOf(int number) {
+        return new UUID(0, number).toString();
+    }
+
+    private static Write token(int number, AclToken.Spec spec) {
+        AclToken token = new AclToken(accessorOf(number), Secrets.hash("secret " + number), spec, 0, 0);
+        return AclTables.TOKENS.put(token.accessorId(), token, Command.ANY_INDEX);
+    }
+
+    /** More tokens than one entry marks as copies. */
+    @Test
+    void aFormerAuthoritativeRegionDivergesAndThenDropsWhatItsSuccessorHasDeleted() {
+        AclToken.Spec spec = AclToken.Spec.management("ci");
+        write(source, List.of(token(0, spec)));
+        write(
+                source,
+                IntStream.rangeClosed(1, 300)
+                        .mapToObj(number -> token(number, spec.global()))
+                        .toList());
+        follower.replicateFrom(source.name());
+        copy();
+
+        source.goDown();
+        follower.goDown();
+        world.regions().forEach(region -> region.replicateFrom(follower.name()));
+        follower.comeBack();
+        world.run(2_000, () -> false);
+        write(
+                follower,
+                IntStream.rangeClosed(2, 300)
+                        .mapToObj(number -> AclTables.TOKENS.delete(accessorOf(number), Command.ANY_INDEX))
+                        .toList());
+
+        source.comeBack();
+        Authority authority = new Authority(source.name(), follower.name());
+        world.run(10_000, () -> false);
+        assertEquals(Authority.State.DIVERGED, authority.stateIn(source.view()));
+        assertEquals(301, AclTables.TOKENS.keys(source.view()).size());
+
+        write(source, List.of(authority.resumption(source.view())));
+        world.run(10_000, () -> false);
+        assertEquals(Authority.State.FOLLOWING, authority.stateIn(source.view()));
+        assertEquals(List.of(accessorOf(0), accessorOf(1)), AclTables.TOKENS.keys(source.view()));
+    }
+
+    @Test
+    void theCheckOfARowThatIsNotReplicatedAllocatesNothing() {
+        Authority authority = new Authority(follower.name(), source.name());
+        StateView view = follower.view();
+        Command command = new Command.WriteKeyValues(List.of(Write.put("other", Opaque.NONE, Command.ANY_INDEX)));
+        assertTrue(authority.isFollowedIn(view));
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long leastBytes = Long.MAX_VALUE; // the least of several rounds, as the first ones load classes
+        for (int round = 0; round < 5; round++) {
+            long beforeBytes = threads.getCurrentThreadAllocatedBytes();
+            for (int i = 0; i < 100; i++) {
+                assertNull(authority.check(command, view));
+            }
+            leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - beforeBytes);
+        }
+        assertTrue(leastBytes < 1_000, leastBytes + " bytes in 100 checks");
+    }
+
     @Test
     void aGlobalTokenThatIsDeletedBeforeItDoesNotComeBack() {
-        String accessorId = new UUID(0, 1).toString();
-        AclToken token = new AclToken(
-                accessorId,
-                Secrets.hash("secret"),
-                AclToken.Spec.management("ci").global(),
-                0,
-                0);
+        String accessorId = accessorOf(1);
         for (SimRegion region : world.regions()) {
-            write(region, List.of(AclTables.TOKENS.put(accessorId, token, Command.ANY_INDEX)));
+            write(region, List.of(token(1, AclToken.Spec.management("ci").global())));
         }
         follower.replicateFrom(source.name());
         write(follower, new Authority(follower.name(), source.name()).tokenDeletion(follower.view(), accessorId, ""));
