@@ -25,7 +25,7 @@ final class ReplicationWaits {
     /** Completes once the condition holds, or after two seconds; at once if too many requests wait. */
     CompletionStage<Void> until(BooleanSupplier condition) {
         return freeWaits.tryAcquire()
-                ? poller.await(condition, WAIT_MS).thenRun(freeWaits::release)
+                ? poller.await(condition, WAIT_MS).whenComplete((ended, fault) -> freeWaits.release())
                 : CompletableFuture.completedFuture(null);
     }
 }

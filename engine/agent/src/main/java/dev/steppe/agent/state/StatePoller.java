@@ -22,8 +22,14 @@ public final class StatePoller {
 
     private record Waiter(BooleanSupplier condition, long deadlineNs, CompletableFuture<Void> end) {
         boolean tryEnd() {
-            boolean hasEnded = condition.getAsBoolean() || System.nanoTime() - deadlineNs >= 0;
-            return hasEnded && end.complete(null);
+            try {
+                if (condition.getAsBoolean() || System.nanoTime() - deadlineNs >= 0) {
+                    end.complete(null);
+                }
+            } catch (RuntimeException fault) {
+                end.completeExceptionally(fault); // Thrown on, it would end the polling for all requests.
+            }
+            return end.isDone();
         }
     }
 
@@ -32,7 +38,10 @@ public final class StatePoller {
         this.executor = executor;
     }
 
-    /** Completes on the executor when the condition holds or the time has passed, so what follows must be quick. */
+    /**
+     * Completes on the executor when the condition holds or the time has passed, so what follows must be quick. Fails
+     * if the condition throws.
+     */
     public CompletionStage<Void> await(BooleanSupplier condition, long timeoutMs) {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         Waiter waiter = new Waiter(condition, deadlineNs, new CompletableFuture<>());

@@ -1,15 +1,19 @@
 package dev.steppe.agent.routes;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.state.StatePoller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,6 +39,28 @@ final class ReplicationWaitsTest {
             assertFalse(waits.until(() -> true).toCompletableFuture().isDone());
         } finally {
             pause.release(2);
+            executor.shutdownNow();
+        }
+    }
+
+    @Test
+    void aConditionThatThrowsFailsOnlyItsOwnWait() {
+        ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+        try {
+            ReplicationWaits waits = new ReplicationWaits(new StatePoller(executor));
+            for (int i = 0; i <= ReplicationWaits.WAITS_MAX; i++) {
+                CompletableFuture<Void> end = waits.until(() -> {
+                            throw new IllegalStateException("unreadable");
+                        })
+                        .toCompletableFuture();
+                assertInstanceOf(
+                        IllegalStateException.class,
+                        assertThrows(ExecutionException.class, end::get).getCause());
+            }
+            AtomicBoolean wasChecked = new AtomicBoolean();
+            waits.until(() -> wasChecked.getAndSet(true)).toCompletableFuture().join();
+            assertTrue(wasChecked.get());
+        } finally {
             executor.shutdownNow();
         }
     }
