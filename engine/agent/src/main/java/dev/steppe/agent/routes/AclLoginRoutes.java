@@ -98,7 +98,7 @@ final class AclLoginRoutes {
         RegionAccess access = call.region().access();
         boolean isFollower = access.authority().isElsewhere();
         if (isFollower && resetIndex(access.view()) == 0) {
-            ReplicationRoutes.forward(call);
+            throw ReplicationRoutes.servedByAuthority(call);
         }
         AclToken.Spec spec = AclToken.Spec.management("Bootstrap Token");
         String given =

@@ -111,13 +111,13 @@ final class AclPolicyRoutes {
                         : "failed to parse rules: " + text.problems().get(0));
         AclPolicy policy = new AclPolicy(name, body.text("Description"), body.text("Rules"), text.rules());
         AclRequests.check("policy", policy.violation());
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.POLICY, name);
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.POLICY, name);
         return write(call, AclTables.POLICIES.put(name, policy, Command.ANY_INDEX));
     }
 
     private static CompletionStage<Written> delete(Call call) {
         AclRequests.requireEnabled(call);
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.POLICY, call.path("name"));
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.POLICY, call.path("name"));
         return write(call, AclTables.POLICIES.delete(call.path("name"), Command.ANY_INDEX));
     }
 

@@ -128,7 +128,7 @@ final class AclRoleRoutes {
         String id = givenId.isEmpty() ? UUID.randomUUID().toString() : givenId;
         AclRole role = new AclRole(id, body.text("Name"), body.text("Description"), policies);
         AclRequests.check("role", role.violation());
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.ROLE, id);
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.ROLE, id);
         return AclRequests.write(call, view -> {
                     KeyValue stored = AclTables.ROLES.stored(view, id);
                     AclRequests.check(
@@ -144,7 +144,7 @@ final class AclRoleRoutes {
 
     private static CompletionStage<Written> delete(Call call) {
         AclRequests.requireEnabled(call);
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.ROLE, call.path("id"));
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.ROLE, call.path("id"));
         return AclRequests.write(call, view -> {
                     if (AclTables.ROLES.stored(view, call.path("id")) == null) {
                         throw new RequestRefused(ERROR, NO_ROLE);

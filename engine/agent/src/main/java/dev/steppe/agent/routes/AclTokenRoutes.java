@@ -160,7 +160,7 @@ final class AclTokenRoutes {
         AclRequests.check(
                 inPath.isEmpty() || inPath.equals(accessorId) ? "" : "ACL token accessor does not match request path");
         if (!accessorId.isEmpty() || body.json().path("Global").asBoolean()) {
-            ReplicationRoutes.forwardWrite(call, ReplicatedKind.TOKEN, accessorId);
+            ReplicationRoutes.requireWritableHere(call, ReplicatedKind.TOKEN, accessorId);
         }
         return accessorId.isEmpty() ? create(call, body) : update(call, body, accessorId);
     }
@@ -288,7 +288,7 @@ final class AclTokenRoutes {
         AclRequests.requireEnabled(call);
         String accessorId = call.path("accessor");
         if (AclTables.TOKENS.stored(call.region().access().view(), accessorId) == null) {
-            ReplicationRoutes.forwardWrite(call, ReplicatedKind.TOKEN, accessorId);
+            ReplicationRoutes.requireWritableHere(call, ReplicatedKind.TOKEN, accessorId);
         }
         Authority authority = call.region().access().authority();
         String revokerId = Objects.requireNonNull(call.rights().token()).accessorId();

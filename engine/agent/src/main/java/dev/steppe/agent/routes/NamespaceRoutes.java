@@ -98,7 +98,7 @@ final class NamespaceRoutes {
     private static CompletionStage<Written> put(Call call) {
         Description wanted = new Description(call.json());
         String name = wanted.name(call.path("name"));
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.NAMESPACE, name);
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.NAMESPACE, name);
         for (String member : List.of("NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration")) {
             wanted.refuseIfSet(member, "Steppe's namespaces have no such rules; leave it out");
         }
@@ -121,7 +121,7 @@ final class NamespaceRoutes {
     }
 
     private static CompletionStage<Written> delete(Call call) {
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.NAMESPACE, call.path("name"));
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.NAMESPACE, call.path("name"));
         Write deletion = Namespace.TABLE.delete(call.path("name"), Command.ANY_INDEX);
         call.region().checkUndeclared(state -> Namespaces.check(state, deletion));
         StateView view = call.region().access().view();

@@ -129,7 +129,7 @@ final class NodePoolRoutes {
             throw call.region()
                     .refused(Refusal.of(RefusalCode.POOL_NOT_WRITABLE, name), RefusalResponses.Operation.OTHER);
         }
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.NODE_POOL, name);
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.NODE_POOL, name);
         JsonNode scheduler = wanted.json().path("SchedulerConfiguration");
         JsonNode oversubscription = scheduler.path("MemoryOversubscriptionEnabled");
         NodePool pool = new NodePool(
@@ -164,7 +164,7 @@ final class NodePoolRoutes {
 
     private static CompletionStage<Written> delete(Call call) {
         String name = call.path("pool");
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.NODE_POOL, name);
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.NODE_POOL, name);
         return propose(
                 call.region(),
                 new Command.DropNodePool(name),

@@ -119,12 +119,12 @@ final class QuotaRoutes {
     private static CompletionStage<Written> put(Call call) {
         Description wanted = new Description(call.json());
         String name = wanted.name(call.path("name"));
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.QUOTA, name);
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.QUOTA, name);
         return write(call, Quota.TABLE.put(name, QuotaJson.read(wanted, regionOf(call)), Command.ANY_INDEX));
     }
 
     private static CompletionStage<Written> delete(Call call) {
-        ReplicationRoutes.forwardWrite(call, ReplicatedKind.QUOTA, call.path("name"));
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.QUOTA, call.path("name"));
         return write(call, Quota.TABLE.delete(call.path("name"), Command.ANY_INDEX));
     }
 

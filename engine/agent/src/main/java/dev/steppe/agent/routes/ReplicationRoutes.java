@@ -1,5 +1,6 @@
 package dev.steppe.agent.routes;
 
+import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.object.ApiReplication;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
@@ -36,17 +37,18 @@ final class ReplicationRoutes {
                         .needs(Rule.MANAGEMENT));
     }
 
-    /** Passes the request on to the authoritative region, if the object is written there. */
-    static void forwardWrite(Call call, ReplicatedKind kind, String name) {
+    /** Throws {@link ServedElsewhere} if the object is written in the authoritative region. */
+    static void requireWritableHere(Call call, ReplicatedKind kind, String name) {
         Authority authority = call.region().access().authority();
         if (authority.governs(call.region().access().view(), kind, name)) {
-            forward(call);
+            throw servedByAuthority(call);
         }
     }
 
-    /** Passes the request on to the authoritative region, which is another one. */
-    static void forward(Call call) {
-        var unused = call.regions().named(call.region().access().authority().source());
+    /** What to throw so that the request is forwarded to the authoritative region, which is another one. */
+    static ServedElsewhere servedByAuthority(Call call) {
+        return new ServedElsewhere(
+                call.regions().destination(call.region().access().authority().source()));
     }
 
     private static Found show(Call call, RegionState state) {
