@@ -225,6 +225,34 @@ final class DistantSiteTest {
         }
     }
 
+    /** Only the log's connections are cut, so the proxy knows no leader while its client can reach the centre. */
+    @Test
+    @Tag("extended")
+    void aClientDialsTheCentreOnlyWhileItsProxyReachesNoLeader() throws Exception {
+        try (WideArea network = new WideArea(Duration.ZERO);
+                LocalAgents agents = new LocalAgents(directory)) {
+            int proxyPort = LocalAgents.firstOf(2);
+            Entrance ofCentre = network.publish(LOOPBACK, LocalAgents.firstOf(2));
+            Entrance ofProxy = network.publish(LOOPBACK, proxyPort);
+            ApiClient centre = LocalAgents.ready(agents.start("centre", voter(ofCentre)));
+            ApiClient proxy = LocalAgents.ready(agents.start("proxy", nonVoter(ofCentre, ofProxy)));
+            ApiClient farm = LocalAgents.ready(agents.start("farm", client(LOOPBACK + ":" + proxyPort)));
+            submit(centre, "first", "");
+            running(farm, "first");
+
+            WideArea.cut(ofCentre.log());
+            WideArea.cut(ofProxy.log());
+            Eventually.equal("false", () -> header(proxy.get("/v1/jobs?stale"), "KnownLeader"));
+            submit(centre, "second", "");
+            running(farm, "second");
+
+            network.restore();
+            submit(proxy, "third", "");
+            running(farm, "third");
+            Eventually.equal(2L, ofCentre.requests()::openCount);
+        }
+    }
+
     /** The proxy checks tokens itself, and the agent of its client learns the rights through the relay. */
     @Test
     @Tag("campaign")

@@ -93,16 +93,41 @@ final class TokenOverTlsTest {
         Eventually.passes(() -> expect(200, caller.send("POST", "/v1/acl/bootstrap", BOOTSTRAP)));
     }
 
-    @Test
-    void aCallerWithoutACertificateGetsOnlyWhatAValidTokenGrants() throws Exception {
-        int westPort = LocalAgents.firstOf(3);
-        String regions = """
+    private String regions(int westPort) {
+        return """
                 other_region "east" { members = { "1" = "127.0.0.1:%d" } }
                 other_region "west" {
                   members = { "1" = "127.0.0.1:%d" }
                   http    = "127.0.0.1:%d"
                 }
                 """.formatted(eastPort, westPort, westPort + 2);
+    }
+
+    @Test
+    void aJobReachesTheRegionThatOnlyItsBodyNamesWithATokenOfThatRegion() throws Exception {
+        int westPort = LocalAgents.firstOf(3);
+        String shared = ACLS + regions(westPort);
+        AgentProcess west = agents.start("west", westPort + 2, tls("west") + server("west", westPort) + shared);
+        OperatorClient stranger = caller(east(shared), NO_CERTIFICATE);
+        LocalAgents.ready(west);
+        bootstrap(caller(west, "operator"));
+        String job = """
+                {"Job": {"ID": "mail", "Region": "%s", "TaskGroups": [{"Name": "app",
+                  "Tasks": [{"Name": "main", "Driver": "raw_exec", "Config": {"command": "true"}}]}]}}""";
+
+        Eventually.passes(() -> expect(200, stranger.withToken(ROOT).send("PUT", "/v1/jobs", job.formatted("west"))));
+
+        expect(200, stranger.withToken(ROOT).get("/v1/job/mail?region=west"));
+        expect(403, stranger.withToken("wrong").send("PUT", "/v1/jobs", job.formatted("west")));
+        for (String region : List.of("east", "north")) {
+            expect(403, stranger.withToken(ROOT).send("PUT", "/v1/jobs", job.formatted(region)));
+        }
+    }
+
+    @Test
+    void aCallerWithoutACertificateGetsOnlyWhatAValidTokenGrants() throws Exception {
+        int westPort = LocalAgents.firstOf(3);
+        String regions = regions(westPort);
         AgentProcess west = agents.start("west", westPort + 2, tls("west") + server("west", westPort) + regions);
         AgentProcess east = east(ACLS + regions);
         OperatorClient operator = caller(east, "operator");

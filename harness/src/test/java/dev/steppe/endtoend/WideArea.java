@@ -19,9 +19,10 @@ final class WideArea implements AutoCloseable {
     /**
      * The public address of a server.
      *
+     * @param log carries the connections to the port of its log
      * @param requests carries the connections to its port for requests
      */
-    record Entrance(String address, FaultProxy requests) {}
+    record Entrance(String address, FaultProxy log, FaultProxy requests) {}
 
     WideArea(Duration roundTrip) {
         delay = Impairment.delay(roundTrip.toNanos() / 2);
@@ -29,7 +30,8 @@ final class WideArea implements AutoCloseable {
 
     /** Publishes the server that listens on {@code port} and the next one. */
     Entrance publish(String host, int port) throws IOException {
-        return new Entrance(open(host, port).address(), open(host, port + 1));
+        FaultProxy log = open(host, port);
+        return new Entrance(log.address(), log, open(host, port + 1));
     }
 
     private FaultProxy open(String host, int port) throws IOException {
@@ -41,8 +43,13 @@ final class WideArea implements AutoCloseable {
 
     /** Drops all data from now on; no connection is closed. */
     void cut() {
+        ports.forEach(WideArea::cut);
+    }
+
+    /** The same for one port. */
+    static void cut(FaultProxy port) {
         Impairment loss = Impairment.endAfter(0, End.BLACK_HOLE);
-        ports.forEach(port -> port.impose(new Impairments(loss, loss)));
+        port.impose(new Impairments(loss, loss));
     }
 
     /** Carries data again, over new connections. */

@@ -47,7 +47,9 @@ final class Attempt {
     /** The connection until the last part of an upload is sent. */
     private @Nullable HttpConnection uploading;
 
+    private boolean hasWriteId;
     private boolean isRepetition;
+    private boolean isDeclined;
     private boolean isSent;
     private boolean isRelaying;
     private boolean hasProgressed;
@@ -79,6 +81,11 @@ final class Attempt {
         return isSent;
     }
 
+    /** Whether no attempt has begun the write, and the peer accepts it only without an id. */
+    boolean isDeclined() {
+        return isDeclined;
+    }
+
     /** Whether the user has received the beginning of the response. */
     boolean isRelaying() {
         return isRelaying;
@@ -93,6 +100,7 @@ final class Attempt {
 
     /** {@code repeatsWrite}: whether an earlier attempt may have carried out the write. */
     void start(String writeId, boolean repeatsWrite) {
+        hasWriteId = !writeId.isEmpty();
         isRepetition = repeatsWrite;
         Request request = transfer.request();
         String uri = request.query().isEmpty() ? request.path() : request.path() + "?" + request.query();
@@ -220,6 +228,9 @@ final class Attempt {
             int status = response.statusCode();
             if (isRepetition && status >= BAD_REQUEST && !Provenance.isOutcome(response.headers())) {
                 // The user would conclude that nothing has happened, and send the write again under a new id.
+                fail(new RequestRefused(status, body.toString()));
+            } else if (hasWriteId && Provenance.isNoReceipt(response.headers())) {
+                isDeclined = true;
                 fail(new RequestRefused(status, body.toString()));
             } else {
                 respond(new Response(status, type, headers, Content.of(body.getBytes())));

@@ -32,9 +32,9 @@ final class ForwardedRequest {
     private final List<Peer> peers;
     private final PeerMonitor monitor;
     private final Attempt.Transfer transfer;
-    private final Terms terms;
     private final Consumer<ForwardedRequest> onEnd;
 
+    private Terms terms;
     private @Nullable Attempt attempt;
     private int attemptCount;
     /** When the current attempt, or the search for an agent, began. */
@@ -155,6 +155,10 @@ final class ForwardedRequest {
 
     private void onFailure(Throwable fault) {
         Peer peer = Objects.requireNonNull(attempt).peer();
+        if (attempt.isDeclined()) {
+            sendWithoutReceipt(peer);
+            return;
+        }
         note(peer, fault);
         monitor.suspect(peer);
         abandonAttempt();
@@ -163,6 +167,13 @@ final class ForwardedRequest {
         } else {
             failAsUnreachable();
         }
+    }
+
+    private void sendWithoutReceipt(Peer peer) {
+        terms = new Terms(terms.waitMs(), Effect.UNREPEATABLE);
+        writeId = "";
+        mayHaveArrived = false;
+        begin(peer);
     }
 
     private void abandonAttempt() {

@@ -28,6 +28,7 @@ public record Provenance(int hopCount, boolean hasPassedOldAgent, String writeId
     private static final String OLD_AGENT_HEADER = "X-Steppe-Forwarded";
     private static final String WRITE_ID_HEADER = "X-Steppe-Write-Id";
     private static final String OUTCOME_HEADER = "X-Steppe-Write-Outcome";
+    private static final String NO_RECEIPT_HEADER = "X-Steppe-No-Receipt";
 
     /** The response as the outcome of its write, whichever attempt has carried that out. */
     public static Response asOutcome(Response response) {
@@ -39,6 +40,16 @@ public record Provenance(int hopCount, boolean hasPassedOldAgent, String writeId
     /** Whether these are the headers of such a response. Any other refusal concerns only its own attempt. */
     static boolean isOutcome(MultiMap responseHeaders) {
         return responseHeaders.contains(OUTCOME_HEADER);
+    }
+
+    /** The response of a server that has not begun a write with an id, because it would keep no receipt of it. */
+    public static Response noReceipt() {
+        Response text = Response.text(HttpStatus.UNAVAILABLE, "this server keeps no receipt of the write");
+        return new Response(text.status(), text.contentType(), Map.of(NO_RECEIPT_HEADER, "1"), text.body());
+    }
+
+    static boolean isNoReceipt(MultiMap responseHeaders) {
+        return responseHeaders.contains(NO_RECEIPT_HEADER);
     }
 
     static Provenance of(MultiMap headers) {

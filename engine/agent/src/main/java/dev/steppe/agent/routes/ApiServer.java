@@ -17,6 +17,7 @@ import dev.steppe.agent.http.HttpTls;
 import dev.steppe.agent.http.LoopbackGuard;
 import dev.steppe.agent.http.MemoryBudget;
 import dev.steppe.agent.http.OpenConnections;
+import dev.steppe.agent.http.Provenance;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.Readiness;
 import dev.steppe.agent.http.RequestRefused;
@@ -30,7 +31,6 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Endpoint;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.RouteTable;
-import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.BlockingQueries;
 import dev.steppe.agent.state.FeedExecutor;
 import dev.steppe.agent.state.ReadBarrier;
@@ -309,7 +309,7 @@ public final class ApiServer implements AutoCloseable {
                 forwarding.toServers(own, route, query, request, exchange);
                 return;
             } else if (!region.isEmpty() && !regions.has(region)) {
-                forwarding.to(regions.destination(region), own, route, request, exchange);
+                forwardUnchecked(region, own, route, request, exchange);
                 return;
             }
             Region target = region.isEmpty() ? own : regions.named(region);
@@ -322,6 +322,11 @@ public final class ApiServer implements AutoCloseable {
                     route.inputs(),
                     passed.options(),
                     tokens.caller(route, target, request, exchange));
+            String jobRegion = route.rule() instanceof SubmissionRule rule ? rule.remoteRegion(call) : "";
+            if (!jobRegion.isEmpty()) {
+                forwardUnchecked(jobRegion, own, route, request, exchange);
+                return;
+            }
             CompletionStage<Void> lookUp = isLookedUp ? null : tokens.lookUp(route, call, request);
             if (lookUp != null) {
                 handleAfter(lookUp, own, request, exchange);
@@ -331,13 +336,22 @@ public final class ApiServer implements AutoCloseable {
             call.authorize(target.access().view());
             Admitted admitted = new Admitted(route, call, passed.warnings(), request);
             Exchange guarded = tokens.guard(route, call, exchange);
-            if (needsReceipt(admitted)) {
-                repeatedWrites.once(target, request, guarded, collector -> serve(admitted, collector, false));
+            if (RepeatedWrites.mayBeRepeated(route, request)) {
+                repeatedWrites.once(call, request, guarded, collector -> serve(admitted, collector, false));
             } else {
                 serve(admitted, guarded, route.method().equals("GET"));
             }
         } catch (RuntimeException | StackOverflowError fault) {
             exchange.respond(Responses.refusal(fault));
+        }
+    }
+
+    /** The other region checks the token. An unchecked caller must not write to the log here, not even a receipt. */
+    private void forwardUnchecked(String region, Region own, Route route, Request request, Exchange exchange) {
+        if (RepeatedWrites.mayBeRepeated(route, request)) {
+            exchange.respond(Provenance.noReceipt());
+        } else {
+            forwarding.to(regions.destination(region), own, route, request, exchange);
         }
     }
 
@@ -353,21 +367,6 @@ public final class ApiServer implements AutoCloseable {
 
     /** A request that its route's rule has admitted in a region of this process. */
     private record Admitted(Route route, Call call, List<String> warnings, Request request) {}
-
-    /**
-     * Anybody can send the id of a write, and a caller that may change nothing must not fill the log with receipts. The
-     * writes that need no right, a bootstrap or a login, are harmless when repeated.
-     */
-    private static boolean needsReceipt(Admitted admitted) {
-        Call call = admitted.call();
-        Route route = admitted.route();
-        return !admitted.request().provenance().writeId().isEmpty()
-                && route.isChange()
-                && route.rule() != Rule.ANYONE
-                && route.rule() != Rule.FILTERED
-                && call.region().access().isServer()
-                && (call.rights().isManagement() || !call.rights().policies().isEmpty());
-    }
 
     private void serve(Admitted admitted, Exchange exchange, boolean mayAwaitLeader) {
         Route route = admitted.route();

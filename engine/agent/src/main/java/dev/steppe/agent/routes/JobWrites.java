@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.PlanWriter;
 import dev.steppe.agent.http.RequestRefused;
-import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.JobPlan;
 import dev.steppe.agent.routing.Call;
@@ -20,7 +19,6 @@ import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Region.Done;
 import dev.steppe.agent.state.RegionState;
-import dev.steppe.agent.state.Regions;
 import dev.steppe.api.DryRun;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.Admission;
@@ -146,26 +144,8 @@ final class JobWrites {
                         .reading(UNSTORED_SOURCE));
     }
 
-    /**
-     * Only the job tells its namespace and region, so {@link #submitted} completes the check, and the job is read once.
-     * A token without the capability here may have it in the region of the job.
-     */
     private Rule submitting(Capability capability) {
-        return Rule.anywhere(capability).or((call, view) -> mayHaveElsewhere(call, capability));
-    }
-
-    private boolean mayHaveElsewhere(Call call, Capability capability) {
-        try {
-            JobRequest request = request(call);
-            return request.reading() instanceof JobReading.Accepted accepted
-                    && call.rightsIn(region(
-                                    call, request.region(), accepted.job().multiregion()))
-                            .allowsAnywhere(capability);
-        } catch (ServedElsewhere elsewhere) {
-            return true; // The request is forwarded, and that region checks it.
-        } catch (RequestRefused malformed) {
-            return false;
-        }
+        return new SubmissionRule(capability, this::request);
     }
 
     private List<Route> changes() {
@@ -232,7 +212,7 @@ final class JobWrites {
         if (!named.isEmpty() && !named.equals(job.key().id())) {
             throw new RequestRefused(BAD_REQUEST, "Job ID does not match name");
         }
-        Region region = region(call, request.region(), job.multiregion());
+        Region region = call.regions().named(SubmissionRule.regionOf(call, request.region(), job.multiregion()));
         Rights rights = region.name().equals(call.region().name()) ? call.rights() : call.rightsIn(region);
         Call.require(rights.allows(capability, job.key().namespace()));
         JobRequest.Origin origin = request.origin();
@@ -271,20 +251,6 @@ final class JobWrites {
                     BAD_REQUEST, "EvalPriority is not supported for a job of several regions: set the job's priority");
         }
         return priority;
-    }
-
-    /**
-     * The region of the query, else that of the body, else that of the server. The default name {@code global} stands
-     * for the latter if no region is called so. A job of several regions goes to one of its own.
-     */
-    private static Region region(Call call, String wanted, @Nullable Multiregion multiregion) {
-        boolean isOwn = !call.query().text("region").isEmpty()
-                || wanted.isEmpty()
-                || (wanted.equals(Regions.DEFAULT_NAME) && !call.regions().has(wanted));
-        Region region = isOwn ? call.region() : call.regions().named(wanted);
-        return multiregion == null || multiregion.regionNames().contains(region.name())
-                ? region
-                : call.regions().named(multiregion.regionNames().get(0));
     }
 
     private static Preservation preservation(JsonNode options) {

@@ -2,7 +2,6 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
-import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
@@ -10,11 +9,16 @@ import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.Provenance;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ResponseCollector;
+import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.StatePoller;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.Receipts;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Opaque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,22 +29,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries out a forwarded write once, however many servers of the region receive it. A server claims the write's
  * receipt through the log before it begins, and then stores its response there. Every other server returns that
- * response, or reports an unknown outcome if the first has ended in between. Thread-safe.
+ * response, or reports an unknown outcome if the first has ended in between. No write with an id begins without a
+ * claim: a server that keeps no receipt of it declines it, and the sender then sends it once, without the id.
+ * Thread-safe.
  */
 final class RepeatedWrites {
-    /** Claims of this server in {@link Receipts#KEPT_MS}, after which it offers no receipts. Bounds the state. */
-    private static final int OFFERED_MAX = 5_000;
-    /** The same for writes that arrive nevertheless. */
-    private static final int CLAIMS_MAX = 2 * OFFERED_MAX;
-
     private static final int BODY_MAX_BYTES = 8 << 10;
     private static final int CLAIM_TRIES = 3;
     private static final long RESPONSE_WAIT_MS = 10_000;
 
     private final LongSupplier wallClock;
     private final StatePoller poller;
-    private long period;
-    private int claimCount;
+    private final ReceiptBudget budget = new ReceiptBudget();
 
     RepeatedWrites(LongSupplier wallClock, StatePoller poller) {
         this.wallClock = wallClock;
@@ -49,22 +49,22 @@ final class RepeatedWrites {
 
     /** The time for the id of a new write; 0 if the sender must not repeat one, as some server would not notice. */
     long offerTimeMs(Region region) {
-        return region.commitsTogether() && countClaims(0) < OFFERED_MAX ? wallClock.getAsLong() : 0;
+        return region.commitsTogether() ? wallClock.getAsLong() : 0;
     }
 
-    private synchronized int countClaims(int newCount) {
-        long now = wallClock.getAsLong() / Receipts.KEPT_MS;
-        claimCount = (now == period ? claimCount : 0) + newCount;
-        period = now;
-        return claimCount;
+    /** Whether the sender may have sent the write before, or may send it again. */
+    static boolean mayBeRepeated(Route route, Request request) {
+        return !request.provenance().writeId().isEmpty() && route.isChange();
     }
 
     /** Runs {@code write} on a worker unless another attempt has, and responds in either case. */
-    void once(Region region, Request request, Exchange exchange, Consumer<Exchange> write) {
+    void once(Call call, Request request, Exchange exchange, Consumer<Exchange> write) {
         requireValid(request);
-        if (countClaims(1) > CLAIMS_MAX) {
-            throw new RequestRefused(UNAVAILABLE, "this server keeps too many receipts of writes: try again");
+        if (!mayClaim(call)) {
+            exchange.respond(Provenance.noReceipt());
+            return;
         }
+        Region region = call.region();
         ReceiptCodec codec = new ReceiptCodec(request);
         claim(region, codec.rowKey(), ReceiptCodec.newClaim(), CLAIM_TRIES)
                 .thenCompose(isOwn -> {
@@ -78,6 +78,18 @@ final class RepeatedWrites {
                 })
                 .whenComplete((response, fault) ->
                         exchange.respond(fault == null ? Provenance.asOutcome(response) : Responses.refusal(fault)));
+    }
+
+    /** Anybody can send the id of a write, and a caller that may change nothing must not fill the log with receipts. */
+    private boolean mayClaim(Call call) {
+        Rule rule = call.caller().rule();
+        Rights rights = call.rights();
+        AclToken token = rights.token();
+        return call.region().access().isServer()
+                && rule != Rule.ANYONE
+                && rule != Rule.FILTERED
+                && (rights.isManagement() || !rights.policies().isEmpty())
+                && budget.tryTake(token == null ? "" : token.accessorId(), wallClock.getAsLong());
     }
 
     private void requireValid(Request request) {

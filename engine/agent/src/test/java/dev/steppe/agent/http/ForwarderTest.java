@@ -203,6 +203,42 @@ final class ForwarderTest {
     }
 
     @Test
+    void sendsAWriteOnlyOnceWhenItsServerKeepsNoReceiptOfIt() throws Exception {
+        Agent first = agent().become(CURRENT);
+        Agent second = agent();
+        CompletableFuture<String> done = forward(region("west", first, second), WRITE);
+        first.take().exchange().respond(Provenance.noReceipt());
+        Received plain = first.take();
+        assertEquals("", plain.request().provenance().writeId());
+        plain.respond("done");
+        assertEquals("200 done", done.get());
+
+        CompletableFuture<String> unknown = forward(region("west", first, second), WRITE);
+        first.take().exchange().respond(Provenance.noReceipt());
+        first.take();
+        second.become(CURRENT);
+        first.server.close();
+        assertTrue(unknown.get().startsWith("502 the outcome is not known"), unknown.get());
+        assertEquals(0, second.requests.size());
+    }
+
+    @Test
+    void keepsTheIdOfAWriteThatAnotherServerMayHaveBegun() throws Exception {
+        Agent first = agent().become(CURRENT);
+        Agent second = agent();
+        CompletableFuture<String> response = forward(region("west", first, second), WRITE);
+        String writeId = first.take().request().provenance().writeId();
+        second.become(CURRENT);
+        first.server.close();
+        for (int i = 0; i < 2; i++) {
+            Received repeated = second.take();
+            assertEquals(writeId, repeated.request().provenance().writeId());
+            repeated.exchange().respond(Provenance.noReceipt());
+        }
+        assertTrue(response.get().startsWith("502 the outcome is not known"), response.get());
+    }
+
+    @Test
     void relaysTheStoredRefusalOfARepeatedWrite() throws Exception {
         Agent first = agent().become(CURRENT);
         Agent second = agent();
