@@ -155,9 +155,9 @@ final class ForwardingTest {
                 first.send("POST", "/v1/search", search, "X-Steppe-Hops", "1", "X-Steppe-Write-Id", timeMs + "/c");
         assertEquals(200, found.status(), found.text());
         assertFalse(isReceipted(found), "a reader writes nothing to the log");
-        for (String path : List.of("/v1/namespace/twice?region=east", "/v1/acl/token/onetime")) {
-            ApiClient.Reply declined = first.send(
-                    "PUT", path, "{\"Name\": \"twice\"}", "X-Steppe-Hops", "1", "X-Steppe-Write-Id", timeMs + "/d");
+        for (String path : List.of("/v1/job/mail/dispatch?region=east", "/v1/acl/token/onetime")) {
+            ApiClient.Reply declined =
+                    first.send("PUT", path, "{}", "X-Steppe-Hops", "1", "X-Steppe-Write-Id", timeMs + "/d");
             assertEquals("this server keeps no receipt of the write", declined.text(), path);
         }
     }
