@@ -93,7 +93,8 @@ final class FederatedJobTest {
             ApiClient west = LocalAgents.ready(second);
             String ofEast = token(east, true);
             Eventually.equal(
-                    "403 Permission denied in region west: the token was deleted or has not been replicated yet",
+                    "403 Permission denied in region west: the region awaits its first copy of the authoritative"
+                            + " region, or the bootstrap of its ACLs",
                     () -> outcome(send(east, ofEast, "PUT", "/v1/jobs", JOB)));
 
             done(west, "PUT", "/v1/acl/bootstrap", bootstrap);
