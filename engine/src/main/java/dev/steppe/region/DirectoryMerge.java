@@ -77,13 +77,20 @@ public final class DirectoryMerge {
         if (claim == null || sender.name().equals(ownName)) {
             return Refusal.of(RefusalCode.REGION_UNKNOWN, sender.name());
         }
+        boolean hadLeft = own().hasLeft();
         if (cause != Cause.GOSSIP) {
             put(own().joined());
         } else if (!knows(sender.name())) {
-            return Refusal.of(RefusalCode.REGION_NOT_JOINED, ownName, sender.name());
+            return hadLeft
+                    ? Refusal.of(RefusalCode.REGION_LEFT, ownName)
+                    : Refusal.of(RefusalCode.REGION_NOT_JOINED, ownName, sender.name());
         }
         FederatedRegion known = rows.get(sender.name());
-        boolean isFirstContact = known == null || known.hasLeft() || own().hasLeft();
+        if (cause == Cause.GOSSIP && known != null && reportsDeparture(claim, known)) {
+            put(combined(known, claim));
+            return null;
+        }
+        boolean isFirstContact = known == null || known.hasLeft() || hadLeft;
         Refusal refusal = mergeSender(sender, claim, cause);
         if (refusal != null) {
             return refusal;
@@ -94,7 +101,7 @@ public final class DirectoryMerge {
         if (own().hasLeft()) {
             if (cause != Cause.OPERATOR_JOIN) {
                 rows.keySet().retainAll(List.of(ownName)); // They would go stale, and mislead the next join.
-                return cause == Cause.GOSSIP ? null : Refusal.of(RefusalCode.REGION_LEFT, ownName);
+                return cause == Cause.GOSSIP && !hadLeft ? null : Refusal.of(RefusalCode.REGION_LEFT, ownName);
             }
             put(own().with(own().standing().admittedAfter(own().standing())));
         }
@@ -113,6 +120,13 @@ public final class DirectoryMerge {
     /** A restore does not undo a departure. */
     private boolean isAboutOwnCluster(FederatedRegion mirror) {
         return mirror.isSameCluster(own()) || (mirror.hasLeft() && mirror.mayShareLineage(own()));
+    }
+
+    /** The region that removed the sender may be lost before it has told any other. */
+    private static boolean reportsDeparture(FederatedRegion claim, FederatedRegion known) {
+        return !known.hasLeft()
+                && known.isSameCluster(claim)
+                && combined(known, claim).hasLeft();
     }
 
     private boolean knows(String name) {

@@ -20,7 +20,7 @@ public sealed interface DirectoryMessage {
     /**
      * The response to {@link Gossip} that was refused.
      *
-     * @param rows show a sender that has left its departure; otherwise empty
+     * @param rows show the departure of either region; otherwise empty
      */
     record GossipRefused(String refusal, List<FederatedRegion> rows) implements DirectoryMessage {}
 

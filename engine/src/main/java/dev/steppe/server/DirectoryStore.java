@@ -91,6 +91,10 @@ final class DirectoryStore {
         return known;
     }
 
+    boolean hasLeader() {
+        return raft.status().leaderId() > 0;
+    }
+
     boolean isLeading() {
         RaftStatus status = raft.status();
         return status.leaderId() == status.memberId();

@@ -35,6 +35,7 @@ final class RegionJoins {
     private static final int OPEN_MAX = 64;
 
     private final String region;
+    private final ServerConfig.Discovery settings;
     private final Transport transport;
     private final LeaderAgent leader;
     private final DirectoryStore store;
@@ -51,12 +52,13 @@ final class RegionJoins {
             RegionPeers peers,
             RegionDiscovery discovery) {
         region = config.region();
+        settings = config.lanes().discovery();
         this.transport = transport;
         this.leader = leader;
         this.store = store;
         this.peers = peers;
         this.discovery = discovery;
-        config.lanes().discovery().joinAddresses().forEach(address -> retries.add(new Retry(address)));
+        settings.joinAddresses().forEach(address -> retries.add(new Retry(address)));
     }
 
     /** Called several times a second. */
@@ -66,7 +68,9 @@ final class RegionJoins {
                 join.fail("no response within " + TIMEOUT_MS / 1_000 + " s");
             }
         }
-        List.copyOf(retries).forEach(retry -> retry.onTime(nowMs));
+        if (store.hasLeader()) { // Otherwise an election here would use up the attempts.
+            List.copyOf(retries).forEach(retry -> retry.onTime(nowMs));
+        }
     }
 
     /** Joins the region whose server accepts links at {@code address}; calls {@code onResponse} once. */
@@ -81,11 +85,15 @@ final class RegionJoins {
         join.dialling = transport.dialPatiently(address, PeerPolicy.regionServers(), join);
     }
 
-    /** A configured address, which is tried until its join succeeds or it turns out to be of this region. */
+    /**
+     * A configured address, which is tried until its join succeeds, it turns out to be of this region, or its attempts
+     * are used up. The server runs on then: a region does not end because another is away.
+     */
     private final class Retry {
         private final String address;
         private long dueMs = Long.MIN_VALUE;
         private long backOffMs = RETRY_MIN_MS;
+        private long failureCount;
         private String lastReason = "";
 
         private Retry(String address) {
@@ -107,11 +115,18 @@ final class RegionJoins {
                 return;
             }
             String reason = discovery.reasonOf(response);
+            if (++failureCount > settings.retryMaxCount() && settings.retryMaxCount() > 0) {
+                retries.remove(this);
+                LOG.log(
+                        System.Logger.Level.ERROR,
+                        reason + "; the join is given up after " + failureCount + " attempts: run server join");
+                return;
+            }
             if (!reason.equals(lastReason)) {
                 LOG.log(System.Logger.Level.WARNING, reason + "; the join is tried again");
             }
             lastReason = reason;
-            dueMs = discovery.nowMs() + backOffMs;
+            dueMs = discovery.nowMs() + (settings.retryIntervalMs() > 0 ? settings.retryIntervalMs() : backOffMs);
             backOffMs = Math.min(RETRY_MAX_MS, 2 * backOffMs);
         }
     }

@@ -126,13 +126,24 @@ public record ServerConfig(
      *
      * @param isEnabled whether regions with a server's certificate may join, and changes of their servers are followed
      * @param joinAddresses servers of other regions, {@code host:port} of their lanes; each is tried until it is joined
+     * @param retryIntervalMs the pause after a failed join; 0 = it grows from half a second to 15 s
+     * @param retryMaxCount how often the join of an address is repeated before it is given up; 0 = without end
      */
-    public record Discovery(boolean isEnabled, List<String> joinAddresses) {
+    public record Discovery(boolean isEnabled, List<String> joinAddresses, long retryIntervalMs, int retryMaxCount) {
         /** The configured regions are all, and keep their configured servers. */
         public static final Discovery OFF = new Discovery(false, List.of());
 
-        /** Takes an ordered copy; refuses addresses unless it is enabled. */
+        /** Gives up no address. */
+        public Discovery(boolean isEnabled, List<String> joinAddresses) {
+            this(isEnabled, joinAddresses, 0, 0);
+        }
+
+        /** Takes an ordered copy; refuses negative numbers, and addresses unless it is enabled. */
         public Discovery {
+            if (retryIntervalMs < 0 || retryMaxCount < 0) {
+                throw new IllegalArgumentException("retryIntervalMs and retryMaxCount must not be negative: "
+                        + retryIntervalMs + ", " + retryMaxCount);
+            }
             joinAddresses = Required.list("Discovery.joinAddresses", joinAddresses);
             if (!isEnabled && !joinAddresses.isEmpty()) {
                 throw new IllegalArgumentException("joining " + joinAddresses + " needs discovery to be enabled");

@@ -16,12 +16,15 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.region.DirectoryMerge.Cause;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -188,6 +191,150 @@ final class DirectoryMergeTest {
         }
         for (Cluster cluster : all) {
             assertEquals(List.of(east.row("east"), north.row("north"), west.row("west")), cluster.rows());
+        }
+    }
+
+    /**
+     * Servers move, and regions are removed, joined again and restored from old backups, while gossip is delayed,
+     * repeated and lost. Once gossip flows, and the operator has joined the restored regions that are refused, all
+     * members have the same rows, which describe the clusters that run. Only a join undoes a departure.
+     */
+    @Test
+    void regionsAgreeAfterAnyHistoryOfDeparturesJoinsAndRestores() {
+        for (long seed = 0; seed < 500; seed++) {
+            try {
+                new History(seed).run();
+            } catch (AssertionError failure) {
+                throw new AssertionError("seed " + seed, failure);
+            }
+        }
+    }
+
+    /** The first region is the witness: it is never removed or restored. */
+    private final class History {
+        private static final List<String> NAMES = List.of("a", "b", "c", "d");
+
+        private final Random random;
+        private final TreeMap<String, Cluster> running = new TreeMap<>();
+        private final TreeMap<String, DirectoryMerge> backups = new TreeMap<>();
+        private final List<Runnable> inFlight = new ArrayList<>();
+        private final Set<String> removedByWitness = new TreeSet<>();
+        private final Set<String> joinedAgain = new TreeSet<>();
+        private final Set<String> restored = new TreeSet<>();
+        private final Cluster witness;
+
+        private History(long seed) {
+            random = new Random(new SplittableRandom(seed).nextLong());
+            NAMES.forEach(name -> start(new Cluster(name, name + "1")));
+            witness = running("a");
+            NAMES.stream().skip(1).forEach(name -> assertNull(running(name).joins(witness, Cause.CONFIGURED_JOIN)));
+            settle();
+            running.forEach((name, cluster) -> backups.put(name, cluster.directory.copy()));
+        }
+
+        private Cluster running(String name) {
+            return Objects.requireNonNull(running.get(name));
+        }
+
+        private void start(Cluster cluster) {
+            cluster.findsOthersSilent = true;
+            running.put(cluster.name, cluster);
+        }
+
+        private void run() {
+            for (int step = 0; step < 80; step++) {
+                step(running(NAMES.get(random.nextInt(4))), running(NAMES.get(1 + random.nextInt(3))));
+            }
+            Collections.shuffle(inFlight, random);
+            List.copyOf(inFlight).forEach(Runnable::run);
+            settle();
+            joinRefusedRestores();
+
+            for (String name : witness.members()) {
+                assertEquals(running(name).row(name), witness.row(name));
+                assertEquals(memberRows(witness), memberRows(running(name)), name);
+                assertTrue(joinedAgain.contains(name) || !removedByWitness.contains(name), name);
+            }
+        }
+
+        private void step(Cluster any, Cluster other) {
+            int draw = random.nextInt(100);
+            boolean isPair = !any.name.equals(other.name) && any.members().contains(any.name);
+            if (draw < 35) {
+                inFlight.addAll(gossipOf(any));
+            } else if (draw < 80 && !inFlight.isEmpty()) {
+                int index = random.nextInt(inFlight.size());
+                Runnable delivery = draw < 50 ? inFlight.get(index) : inFlight.remove(index);
+                if (draw < 75) {
+                    delivery.run();
+                }
+            } else if (draw < 85) {
+                any.moveTo(any.name + (1 + random.nextInt(3)));
+            } else if (draw < 90) {
+                backups.put(other.name, other.directory.copy());
+            } else if (draw < 94) {
+                restore(other);
+            } else if (draw < 97 && isPair && any.members().contains(other.name)) {
+                any.directory.remove(other.name);
+                if (any.equals(witness)) {
+                    removedByWitness.add(other.name);
+                }
+            } else if (draw >= 97 && isPair) {
+                join(other, any);
+            }
+        }
+
+        private void restore(Cluster lost) {
+            String address = lost.row(lost.name).servers().get(0).address();
+            lost.isAtItsAddresses = false;
+            lost.directory = Objects.requireNonNull(backups.get(lost.name)).copy();
+            start(lost.restoredAt(address));
+            restored.add(lost.name);
+        }
+
+        private void join(Cluster joining, Cluster other) {
+            joinedAgain.addAll(List.of(joining.name, other.name));
+            assertNull(joining.joins(other, Cause.OPERATOR_JOIN), joining.name + " joins " + other.name);
+        }
+
+        /** A delivery to each region that the sender knows. A sender that has left gets the rows that show it. */
+        private List<Runnable> gossipOf(Cluster sender) {
+            List<FederatedRegion> rows = sender.rows();
+            return sender.members().stream()
+                    .filter(name -> !name.equals(sender.name)
+                            && !sender.row(sender.name).hasLeft())
+                    .<Runnable>map(name -> () -> {
+                        if (running(name).hears(sender, rows, Cause.GOSSIP) == RefusalCode.REGION_LEFT) {
+                            RefusalCode unused = sender.hears(running(name));
+                        }
+                    })
+                    .toList();
+        }
+
+        private void settle() {
+            for (int round = 0; round < 2 * NAMES.size(); round++) {
+                running.values().forEach(cluster -> gossipOf(cluster).forEach(Runnable::run));
+            }
+        }
+
+        /** A restored region may be at addresses that are not known yet, or believe a departure that a join ended. */
+        private void joinRefusedRestores() {
+            for (String name : restored) {
+                for (Cluster other : running.values()) {
+                    boolean areMembers = witness.members().containsAll(List.of(name, other.name));
+                    if (areMembers
+                            && !other.name.equals(name)
+                            && (other.hears(running(name)) != null
+                                    || running(name).hears(other) != null)) {
+                        join(running(name), other);
+                        settle();
+                    }
+                }
+            }
+        }
+
+        private static List<FederatedRegion> memberRows(Cluster cluster) {
+            return cluster.members().stream().map(cluster::row).toList();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.steppe.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,6 +13,8 @@ import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +84,26 @@ final class JoiningRegionsTest {
 
     private JsonNode join(ApiClient api, int agent, int offset) throws IOException, InterruptedException {
         return api.done("PUT", "/v1/agent/join?address=" + address(agent, offset), "");
+    }
+
+    @Test
+    void aServerGivesUpAJoinAndRunsOnWhileAClientFails() throws Exception {
+        String retries = "server_join {\nretry_join = [\"%s\"]\nretry_interval = \"10ms\"\nretry_max = 2\n}\n";
+        List<String> messages = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("dev.steppe");
+        logger.setFilter(line -> messages.add(line.getMessage()));
+        try {
+            ApiClient east = LocalAgents.ready(start(EAST, "east", alone(EAST) + retries.formatted(address(WEST, 1))));
+            Eventually.value(messages::toString, all -> all.contains("the join is given up after 3 attempts"));
+            awaitRegions(east, "east");
+        } finally {
+            logger.setFilter(null);
+        }
+
+        AgentProcess client =
+                agents.start("client", "client {\nenabled = true\n" + retries.formatted(address(WEST, 0)) + "}\n");
+        Eventually.passes(() -> assertThrows(OperatingFault.class, client::checkJoin));
+        assertEquals(List.of(), agents.halts());
     }
 
     /** A federation is a loose join: each region keeps its own Raft group, and any region reaches all the others. */

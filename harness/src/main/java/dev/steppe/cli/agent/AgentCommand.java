@@ -116,6 +116,7 @@ public final class AgentCommand implements Callable<Integer> {
         try (AgentProcess agent = AgentProcess.start(config, ServerWorld.real().with(HaltSwitch.process()))) {
             boolean isStopped = false;
             while (!isStopped && !agent.isReady()) {
+                agent.checkJoin();
                 isStopped = signal.isStoppedWithin(READY_POLL_MS);
             }
             ProcessSignals.on(List.of("HUP"), () -> renew(agent, options));

@@ -84,6 +84,7 @@ public record AgentConfig(
             Listening listening,
             SortedMap<String, OtherRegion> others,
             List<HostAddress> joinAddresses,
+            RetryConfig joinRetries,
             @Nullable Path variablesKeyFile,
             boolean isJoining,
             boolean isNonVoting,
@@ -133,6 +134,7 @@ public record AgentConfig(
      * A client that runs tasks.
      *
      * @param servers of its region; the addresses are those of their logs
+     * @param joinTimeoutMs the agent ends unless it reaches a server within this time after its start; 0 = never
      * @param reserved what of the machine is kept for other programs
      * @param ports those that tasks may get
      * @param drivers the options of each driver, by its name; checked for the drivers that list theirs
@@ -142,6 +144,7 @@ public record AgentConfig(
      */
     public record Client(
             List<HostAddress> servers,
+            long joinTimeoutMs,
             String nodePool,
             String nodeClass,
             SortedMap<String, String> meta,

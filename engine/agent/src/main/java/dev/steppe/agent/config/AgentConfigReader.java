@@ -340,6 +340,7 @@ public final class AgentConfigReader {
         boolean hasMembers = !members.isEmpty();
         int expected = section.whole("bootstrap_expect", 0, MEMBER_MAX, 0);
         List<HostAddress> joinAddresses = joinAddresses(section, hasMembers || expected == 1 || !isEnabled);
+        RetryConfig joinRetries = RetryConfig.read(List.of(section, section.section("server_join")));
         if (isEnabled && !hasMembers) {
             members.put(id, onlyMember(ports.whole("rpc", 1, PORT_MAX - 1, RPC_PORT)));
         }
@@ -371,19 +372,13 @@ public final class AgentConfigReader {
                                     : "a region begins with 1, 3, 5 or 7"));
         }
         checkExpected(section, expected, members.size() - (isNonVoting ? 1 : 0), hasMembers);
-        Listening listening = new Listening(bound("rpc", rpcPort), bound("serf", serfPort));
-        boolean isDirect = own.host().equals(listening.log().host());
-        if (isDirect && (rpcPort != own.port() || serfPort != rpcPort + 1)) {
-            ports.problem(
-                    serfPort == rpcPort + 1 ? "rpc" : "serf",
-                    "does not fit to server.members, where this server has " + own + " and the port after it");
-        }
         return new Server(
                 id,
                 members,
-                listening,
+                listening(ports, own, rpcPort, serfPort),
                 others,
                 joinAddresses,
+                joinRetries,
                 keyFile.isEmpty() ? null : Path.of(keyFile),
                 isJoining,
                 isNonVoting,
@@ -391,6 +386,17 @@ public final class AgentConfigReader {
                 watcher,
                 authoritativeRegion,
                 reservation);
+    }
+
+    private Listening listening(ConfigSection ports, HostAddress own, int rpcPort, int serfPort) {
+        Listening listening = new Listening(bound("rpc", rpcPort), bound("serf", serfPort));
+        boolean isDirect = own.host().equals(listening.log().host());
+        if (isDirect && (rpcPort != own.port() || serfPort != rpcPort + 1)) {
+            ports.problem(
+                    serfPort == rpcPort + 1 ? "rpc" : "serf",
+                    "does not fit to server.members, where this server has " + own + " and the port after it");
+        }
+        return listening;
     }
 
     private static int plannerCount(ConfigSection section, boolean isNonVoting) {

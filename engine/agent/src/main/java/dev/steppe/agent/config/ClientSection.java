@@ -44,6 +44,7 @@ final class ClientSection {
     Client read(@Nullable Server server, TlsConfig.@Nullable Pem agentTls, List<Path> agentFiles) {
         boolean isEnabled = section.flag("enabled", false);
         List<HostAddress> servers = servers();
+        long joinTimeoutMs = joinTimeoutMs();
         String pool = section.text("node_pool", "default");
         String nodeClass = section.text("node_class", "");
         SortedMap<String, String> meta = section.mergedMap("meta");
@@ -86,7 +87,18 @@ final class ClientSection {
             section.problem(
                     SERVERS, "is missing: name the servers of the region; Steppe asks neither Consul nor a cloud");
         }
-        return new Client(servers, pool, nodeClass, meta, reserved, ports, drivers.options(), volumes, tls, settings);
+        return new Client(
+                servers,
+                joinTimeoutMs,
+                pool,
+                nodeClass,
+                meta,
+                reserved,
+                ports,
+                drivers.options(),
+                volumes,
+                tls,
+                settings);
     }
 
     private ClientSettings settings(MachineView view) {
@@ -125,6 +137,20 @@ final class ClientSection {
         addServers(section, SERVERS, servers);
         addServers(section.section("server_join"), "retry_join", servers);
         return servers;
+    }
+
+    private long joinTimeoutMs() {
+        ConfigSection join = section.section("server_join");
+        RetryConfig retries = RetryConfig.read(List.of(join));
+        if (retries.intervalMs() > 0 && retries.maxCount() == 0) {
+            join.warn(
+                    RetryConfig.INTERVAL, "is ignored without retry_max: a client dials its servers at least every 2s");
+        }
+        if (retries.maxCount() > 0 && join.texts("retry_join").isEmpty()) {
+            join.warn(RetryConfig.MAX, "is ignored without retry_join");
+            return 0;
+        }
+        return retries.timeoutMs();
     }
 
     private void addServers(ConfigSection owner, String name, List<HostAddress> servers) {

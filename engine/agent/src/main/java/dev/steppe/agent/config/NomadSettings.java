@@ -39,7 +39,6 @@ final class NomadSettings {
                             + " tls_prefer_server_cipher_suites",
                     STRICT_TLS),
             new Ignored("server", "encrypt rejoin_after_leave", NO_GOSSIP),
-            new Ignored("server", "retry_interval retry_max", "servers try to reach each other for ever"),
             new Ignored(
                     "server", "default_scheduler_config", "set it with steppe operator scheduler set-config instead"),
             new Ignored(
@@ -56,8 +55,6 @@ final class NomadSettings {
                             + " job_max_source_size job_tracked_versions oidc_issuer start_timeout"
                             + " deploy_query_rate_limit client_introduction",
                     FIXED),
-            new Ignored("server.server_join", "retry_interval retry_max", "servers try to reach each other for ever"),
-            new Ignored("client.server_join", "retry_interval retry_max", "a client tries its servers for ever"),
             new Ignored("client", "state_dir alloc_dir alloc_mounts_dir", "a client keeps everything in data_dir"),
             new Ignored("client", "drain_on_shutdown", "a client may not drain itself; run steppe node drain first"),
             new Ignored("client", "no_host_uuid", "the id of a node is always random"),

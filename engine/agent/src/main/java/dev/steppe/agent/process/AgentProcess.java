@@ -140,6 +140,14 @@ public final class AgentProcess implements AutoCloseable {
         return (server == null || server.isReady()) && (client == null || client.isReady());
     }
 
+    /** Fails once the client has given up on its servers. For whoever waits until the agent {@link #isReady}. */
+    public void checkJoin() throws OperatingFault {
+        if (client != null && client.isJoinOverdue()) {
+            throw new OperatingFault("the client has reached no server within retry_max times retry_interval: check"
+                    + " client.server_join, or remove retry_max to try without end");
+        }
+    }
+
     /** Ends the API, the client and the server, in this order. Tasks go on; a leader hands its leadership over. */
     @Override
     public void close() {

@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The client of an agent, with its connections. Closing it leaves the tasks running. */
@@ -42,13 +44,16 @@ final class ClientRole implements AutoCloseable {
     private final ServerApiAddresses apiAddresses;
     private final TcpLoops loops;
     private final AgentHost host;
+    private final BooleanSupplier isJoinOverdue;
 
     private ClientRole(
             MachineClient machine,
             RemoteRights rights,
             ServerApiAddresses apiAddresses,
             TcpLoops loops,
-            AgentHost host) {
+            AgentHost host,
+            BooleanSupplier isJoinOverdue) {
+        this.isJoinOverdue = isJoinOverdue;
         this.apiAddresses = apiAddresses;
         this.machine = machine;
         this.rights = rights;
@@ -103,7 +108,16 @@ final class ClientRole implements AutoCloseable {
             }
             AgentHost host = AgentHost.start(
                     "client", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), List.of(servers, session));
-            return new ClientRole(machine, rights, new ServerApiAddresses(servers, world.clock()), loops, host);
+            long startNs = world.clock().nanoTime();
+            return new ClientRole(
+                    machine,
+                    rights,
+                    new ServerApiAddresses(servers, world.clock()),
+                    loops,
+                    host,
+                    () -> own.joinTimeoutMs() > 0
+                            && !servers.hasReachedServer()
+                            && TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - startNs) > own.joinTimeoutMs());
         } catch (OperatingFault | RuntimeException fault) {
             loops.close();
             throw fault;
@@ -157,6 +171,11 @@ final class ClientRole implements AutoCloseable {
 
     MachineClient machine() {
         return machine;
+    }
+
+    /** Whether the time of {@code retry_max} has passed without a link to any server. */
+    boolean isJoinOverdue() {
+        return isJoinOverdue.getAsBoolean();
     }
 
     /** Whether the servers know this machine. */

@@ -113,7 +113,9 @@ final class ServerRole implements AutoCloseable {
                                 true,
                                 own.joinAddresses().stream()
                                         .map(HostAddress::toString)
-                                        .toList()))
+                                        .toList(),
+                                own.joinRetries().intervalMs(),
+                                own.joinRetries().maxCount()))
                         .withAuthoritativeRegion(own.authoritativeRegion()),
                 ServerDefaults.work(own.plannerCount()).with(own.reservation()),
                 own.watcher().settings(),

@@ -113,6 +113,29 @@ final class NomadConfigTest {
     }
 
     @Test
+    void readsHowJoinsAreRetried() throws Exception {
+        var result = read(BOTH + """
+                server {
+                  retry_interval = "5s"
+                  retry_max      = 9
+                  server_join { retry_max = 4 }
+                }
+                client {
+                  server_join {
+                    retry_join = ["127.0.0.2"]
+                    retry_max  = 3
+                  }
+                }
+                """);
+        assertEquals(
+                new RetryConfig(5_000, 4),
+                Objects.requireNonNull(result.config().server()).joinRetries());
+        assertEquals(90_000, Objects.requireNonNull(result.config().client()).joinTimeoutMs());
+        assertEquals(List.of(), result.warnings());
+        assertRefused("retry_interval must be between 1ms and 24h", BOTH + "server { retry_interval = \"0s\" }");
+    }
+
+    @Test
     void honoursTheSettingsOfAClientUnderNomadsNames() throws Exception {
         Files.writeString(directory.resolve("b.json"), "{\"client\": {\"meta\": {\"rack\": \"r1\"}}}");
         AgentConfig.Client client = client("""

@@ -24,7 +24,8 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Sends requests to the servers of one region over the forward lane and finds their leader: one server that answers is
  * enough to learn where the others are. A configured server that is non-voting takes all requests while it can be
- * reached. Owned by the thread that runs it as an agent; only {@link #post} is thread-safe.
+ * reached. Owned by the thread that runs it as an agent; only {@link #post} and {@link #hasReachedServer} are
+ * thread-safe.
  *
  * <p>Every request is answered exactly once. It is sent again until {@code timeoutMs} has passed if a server is busy or
  * not the leader. It is answered with {@code Unknown} if its link ended, or if there was no response within that time.
@@ -42,6 +43,7 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
     private final FoundServers found;
     private final NanoClock clock;
     private long nextRequestId = 1;
+    private volatile boolean hasReachedServer;
 
     /** A client of {@code servers}; connects when its agent starts. */
     public GatewayClient(String name, List<ServerLane> servers, Transport transport, NanoClock clock, long timeoutMs) {
@@ -66,7 +68,15 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
                 transport, event -> inbox.offer(() -> deliver(event)), requests, () -> nextRequestId++, onFound);
     }
 
+    /** Whether there has ever been a link to a server. Any thread. */
+    public boolean hasReachedServer() {
+        return hasReachedServer;
+    }
+
     private void deliver(LinkEvent event) {
+        if (event instanceof LinkEvent.Up) {
+            hasReachedServer = true;
+        }
         if (event instanceof LinkEvent.Answered answered
                 && answered.answer().requestId() == LinkEvent.Answered.ANNOUNCEMENT_ID) {
             found.onAnnouncement(answered.answer());
