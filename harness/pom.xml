@@ -179,6 +179,7 @@
             </goals>
             <configuration>
               <skipTests>${steppe.test.apart.skip}</skipTests>
+              <forkCount>1</forkCount>
               <includes>
                 <include>**/fuzz/*Test.java</include>
               </includes>

@@ -55,8 +55,18 @@ final class ValueCodecTest {
     @Test
     @Tag("campaign")
     void readsNoBytesInTwoWays() {
+        damageValues(1_000);
+    }
+
+    @Test
+    @Tag("extended")
+    void readsNoBytesInTwoWaysInManyRounds() {
+        damageValues(20_000);
+    }
+
+    private void damageValues(int roundCount) {
         Random random = new Random(43);
-        for (int round = 0; round < 4_000; round++) {
+        for (int round = 0; round < roundCount; round++) {
             staysCanonical(JobCodecs.JOB, any.next(Job.class), random);
             staysCanonical(NodeCodecs.NODE, any.next(Node.class), random);
             staysCanonical(HistoryCodecs.HISTORY, any.next(History.class), random);

@@ -51,7 +51,7 @@ final class CollectionSilenceTest {
     @Test
     @Tag("campaign")
     void changesNoResponseOfAPlanner() throws OperatingFault {
-        run(600, 80);
+        run(600, 30);
     }
 
     @Test

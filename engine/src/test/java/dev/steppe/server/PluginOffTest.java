@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Without the rollout plugin on the class path the engine is a complete scheduler of one region. */
-@Tag("portable")
 final class PluginOffTest {
     /** Tests with one region, except the test that submits to a second one. */
     private static final List<String> SINGLE_REGION =
@@ -29,6 +28,7 @@ final class PluginOffTest {
     private Path directory;
 
     @Test
+    @Tag("portable")
     void theLoaderHidesThePluginAndNothingElse() throws Exception {
         try (PluginlessLoader loader = new PluginlessLoader()) {
             assertThrows(
@@ -38,6 +38,7 @@ final class PluginOffTest {
     }
 
     @Test
+    @Tag("portable")
     void refusesAMultiRegionJobWithAMessage() throws Exception {
         assertTrue(
                 run(Thread.currentThread().getContextClassLoader()).contains("other"), "with the plugin it is asked");

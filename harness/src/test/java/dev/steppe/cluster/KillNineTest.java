@@ -12,33 +12,41 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three server processes under load; ten times one of them is killed with SIGKILL at a random time and restarted. At
- * the end every acknowledged command is there, and all states have the same hash.
+ * Three server processes under load; again and again one of them is killed with SIGKILL at a random time and restarted.
+ * At the end every acknowledged command is there, and all states have the same hash.
  */
-@Tag("campaign")
 @StartsProcesses
 final class KillNineTest {
-    private static final int KILLS = 10;
-
     @TempDir
     private Path directory;
 
     @Test
+    @Tag("campaign")
+    void losesNoAcknowledgedCommandOverFourKills() throws Exception {
+        killUnderLoad(4);
+    }
+
+    @Test
+    @Tag("extended")
     void losesNoAcknowledgedCommandOverTenKills() throws Exception {
+        killUnderLoad(10);
+    }
+
+    private void killUnderLoad(int killCount) throws Exception {
         long seed = Long.getLong("steppe.seed", System.nanoTime());
         System.out.println("KillNineTest seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
         String classPath = JavaCommand.ownClassPath();
         try (ServerChildren servers = new ServerChildren(directory, classPath)) {
-            for (int kill = 0; kill < KILLS; kill++) {
+            for (int kill = 0; kill < killCount; kill++) {
                 servers.awaitAcknowledged(21, "before kill " + kill);
                 LockSupport.parkNanos(random.nextLong(1, 200_000_000)); // The random time; nothing waits for it.
                 servers.replace(1 + random.nextInt(3), classPath);
             }
             servers.awaitAcknowledged(21, "after the last kill");
             servers.verify();
-            assertTrue(servers.acknowledgedCount() > KILLS * 20, "acknowledged " + servers.acknowledgedCount());
-            System.out.println("KillNineTest: " + servers.acknowledgedCount() + " acknowledged commands, " + KILLS
+            assertTrue(servers.acknowledgedCount() > killCount * 20, "acknowledged " + servers.acknowledgedCount());
+            System.out.println("KillNineTest: " + servers.acknowledgedCount() + " acknowledged commands, " + killCount
                     + " kills, none lost");
         }
     }

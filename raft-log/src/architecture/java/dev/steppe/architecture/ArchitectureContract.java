@@ -6,7 +6,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -24,7 +23,6 @@ public abstract class ArchitectureContract {
     }
 
     @Test
-    @Tag("portable")
     void packagesUseOnlyWhatTheTableAllows() {
         assertEquals(List.of(), table().forbiddenUses(classes));
     }

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The rules against fixture packages that break them. */
+/** The rules against fixture packages that break them, also where ArchUnit reads the classes of another JDK. */
+@Tag("portable")
 final class PackageTableTest {
     private static final String ROOT = "dev.steppe.architecture.fixture";
     private static final JavaClasses CLASSES = new ClassFileImporter().importPackages(ROOT);

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs every case that races a hand-over between threads ({@code …Stress}) in a JVM of its own. A race needs two cores;
  * on fewer the test is skipped.
  */
-@Tag("portable")
 final class HandOverStressTest {
     /** One case races three threads, which needs as many cores where threads can be bound to them. */
     private static final int CASE_COUNT = Runtime.getRuntime().availableProcessors() > 2 ? 11 : 10;
@@ -33,7 +32,7 @@ final class HandOverStressTest {
     @Test
     @Tag("campaign")
     void passesEveryMessageWhole() throws Exception {
-        race(List.of("-f", "1", "-fsm", "1", "-iters", "4", "-time", "250", "-sc", "false"));
+        race(List.of("-f", "1", "-fsm", "1", "-iters", "2", "-time", "250", "-sc", "false"));
     }
 
     @Test

@@ -27,11 +27,11 @@ class PartitionScenarioTest {
     }
 
     static LongStream moreSeeds() {
-        return LongStream.rangeClosed(2, 4);
+        return LongStream.of(2);
     }
 
     static LongStream manySeeds() {
-        return LongStream.rangeClosed(5, 10);
+        return LongStream.rangeClosed(3, 10);
     }
 
     /** A healthy group under load, with a leader. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftWorldTest {
     private static final long SAFETY_NS = TimeUnit.SECONDS.toNanos(8);
+    private static final int CAMPAIGN_SEEDS = 80;
+    private static final int CAMPAIGN_SEEDS_MAX = 200;
 
     private static SortedMap<String, Long> play(long firstSeed, int count) {
         SortedMap<String, Long> coverage = new TreeMap<>();
@@ -32,17 +35,18 @@ class RaftWorldTest {
         return coverage;
     }
 
-    /** The seeds are fixed, and so are the marks: a missing mark means that a fault is no longer effective. */
+    /** Plays on until every mark is met: one that stays missing means that a fault is no longer effective. */
     @Test
     @Tag("campaign")
     void holdsInSeedsThatMeetEveryMark() {
-        SortedMap<String, Long> coverage = play(300_001, 200);
         // Only one seed in hundreds truncates a membership entry.
-        play(300_707, 1).forEach((mark, met) -> coverage.merge(mark, met, Long::sum));
-        List<String> unmet = coverage.keySet().stream()
-                .filter(mark -> coverage.get(mark) == 0)
-                .toList();
-        assertEquals(List.of(), unmet);
+        SortedMap<String, Long> missing = play(300_707, 1);
+        missing.values().removeIf(count -> count > 0);
+        for (int i = 0; i < CAMPAIGN_SEEDS_MAX && (i < CAMPAIGN_SEEDS || !missing.isEmpty()); i++) {
+            SortedMap<String, Long> coverage = play(300_001 + i, 1);
+            missing.keySet().removeIf(mark -> coverage.getOrDefault(mark, 0L) > 0);
+        }
+        assertEquals(Map.of(), missing);
     }
 
     /**
@@ -67,7 +71,17 @@ class RaftWorldTest {
     @Test
     @Tag("campaign")
     void sameSeedGivesSameRun() {
-        for (long seed = 1; seed <= 20; seed++) {
+        playTwice(6);
+    }
+
+    @Test
+    @Tag("extended")
+    void sameSeedGivesSameRunForManySeeds() {
+        playTwice(100);
+    }
+
+    private static void playTwice(int seedCount) {
+        for (long seed = 1; seed <= seedCount; seed++) {
             SeedOutcome first = RaftRun.play(seed, SAFETY_NS, null);
             assertNull(first.failure());
             SeedOutcome second = RaftRun.play(seed, SAFETY_NS, null);

@@ -138,9 +138,16 @@ class ChangedLimitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {3, 4, 5, 6, 7, 8})
+    @ValueSource(longs = {3, 4})
     @Tag("campaign")
     void losesNothingInMoreSeeds(long seed) {
+        losesNothingWhenEachStartHasOtherLimits(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5, 6, 7, 8})
+    @Tag("extended")
+    void losesNothingInManySeeds(long seed) {
         losesNothingWhenEachStartHasOtherLimits(seed);
     }
 
