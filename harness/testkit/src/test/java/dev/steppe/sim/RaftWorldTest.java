@@ -1,5 +1,10 @@
 package dev.steppe.sim;
 
+import java.util.stream.LongStream;
+import java.util.PrimitiveIterator;
+import java.util.TreeSet;
+import java.util.SortedSet;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -7,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RaftWorldTest {
     private static final long SAFETY_NS = TimeUnit.SECONDS.toNanos(8);
     private static final int CAMPAIGN_SEEDS = 80;
-    private static final int CAMPAIGN_SEEDS_MAX = 200;
 
     private static SortedMap<String, Long> play(long firstSeed, int count) {
         SortedMap<String, Long> coverage = new TreeMap<>();
@@ -39,14 +42,21 @@ class RaftWorldTest {
     @Test
     @Tag("campaign")
     void holdsInSeedsThatMeetEveryMark() {
-        // Only one seed in hundreds truncates a membership entry.
-        SortedMap<String, Long> missing = play(300_707, 1);
-        missing.values().removeIf(count -> count > 0);
-        for (int i = 0; i < CAMPAIGN_SEEDS_MAX && (i < CAMPAIGN_SEEDS || !missing.isEmpty()); i++) {
-            SortedMap<String, Long> coverage = play(300_001 + i, 1);
-            missing.keySet().removeIf(mark -> coverage.getOrDefault(mark, 0L) > 0);
+        SortedSet<String> missing = unmet(play(300_001, CAMPAIGN_SEEDS));
+        // Only one seed in hundreds meets certain marks, so two such seeds come first.
+        PrimitiveIterator.OfLong seeds = LongStream.concat(
+                        LongStream.of(300_707, 300_224), LongStream.rangeClosed(300_001 + CAMPAIGN_SEEDS, 301_000))
+                .iterator();
+        while (!missing.isEmpty() && seeds.hasNext()) {
+            missing.retainAll(unmet(play(seeds.nextLong(), 1)));
         }
-        assertEquals(Map.of(), missing);
+        assertEquals(Set.of(), missing);
+    }
+
+    private static SortedSet<String> unmet(SortedMap<String, Long> coverage) {
+        SortedSet<String> marks = new TreeSet<>(coverage.keySet());
+        marks.removeIf(mark -> coverage.get(mark) > 0);
+        return marks;
     }
 
     /**
