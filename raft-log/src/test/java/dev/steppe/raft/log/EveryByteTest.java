@@ -67,10 +67,21 @@ final class EveryByteTest {
 
     @Test
     @Tag("campaign")
+    void detectsAFlippedBitInEveryByteThatMatters() throws OperatingFault {
+        flipInEveryByte(1);
+    }
+
+    @Test
+    @Tag("extended")
     void detectsEveryFlippedBitThatMatters() throws OperatingFault {
+        flipInEveryByte(8);
+    }
+
+    private void flipInEveryByte(int bitCount) throws OperatingFault {
         for (String name : disk.names()) {
             for (int offset = 0; offset < disk.lengthBytes(name); offset++) {
-                for (int bit = 0; bit < 8; bit++) {
+                for (int i = 0; i < bitCount; i++) {
+                    int bit = (offset + i) % 8;
                     rotten.become(disk);
                     rotten.flipBit(name, offset, bit);
                     checkOneFlip(name, offset, bit);
@@ -83,9 +94,9 @@ final class EveryByteTest {
                 List.of(SegmentLayout.nameOf(4), SegmentLayout.nameOf(5), SegmentLayout.nameOf(6)),
                 List.copyOf(damagedCounts.keySet()),
                 damagedCounts::toString);
-        assertTrue(damagedCounts.get(SegmentLayout.nameOf(4)) > 8 * 2_000, damagedCounts::toString);
-        assertTrue(damagedCounts.get(SegmentLayout.nameOf(5)) > 8 * 1_500, damagedCounts::toString);
-        assertEquals(8 * 64, damagedCounts.get(SegmentLayout.nameOf(6)), damagedCounts::toString);
+        assertTrue(damagedCounts.get(SegmentLayout.nameOf(4)) > bitCount * 2_000, damagedCounts::toString);
+        assertTrue(damagedCounts.get(SegmentLayout.nameOf(5)) > bitCount * 1_500, damagedCounts::toString);
+        assertEquals(bitCount * 64, damagedCounts.get(SegmentLayout.nameOf(6)), damagedCounts::toString);
     }
 
     @Test
