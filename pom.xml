@@ -106,7 +106,7 @@
 
     <!-- Filled by JaCoCo in the profile coverage; must exist without it. -->
     <argLine/>
-    <!-- Most tests end before the second compiler pays. Campaigns keep it, and other JDKs run as they are. -->
+    <!-- Tests and campaigns end before the second compiler pays. Extended tests keep it, and other JDKs run as they are. -->
     <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</steppe.test.jvm>
     <!-- JVMs that run the tests of a module at once; more than two, since many tests wait for other processes. -->
     <steppe.test.forks>3</steppe.test.forks>
@@ -495,6 +495,10 @@
             <excludePackageNames>*.sbe</excludePackageNames>
             <notimestamp>true</notimestamp>
             <quiet>true</quiet>
+            <additionalJOptions>
+              <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </additionalJOptions>
           </configuration>
           <executions>
             <execution>
@@ -1067,7 +1071,8 @@
       <properties>
         <groups>campaign</groups>
         <excludedGroups>extended</excludedGroups>
-        <steppe.test.jvm>-XX:+UseSerialGC</steppe.test.jvm>
+        <!-- In this order the long tests of the manual's pages do not come last, where they would leave a processor idle. -->
+        <surefire.runOrder>alphabetical</surefire.runOrder>
       </properties>
     </profile>
     <profile>

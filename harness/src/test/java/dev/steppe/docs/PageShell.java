@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 final class PageShell implements AutoCloseable {
     private static final String ADDRESSES = "127.0.";
 
+    /** A page starts many agents, and all end before the optimizing compiler pays. */
+    private static final String JAVA_OPTIONS = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
     private final Path directory;
     private final String ownAddresses;
     private final Writer input;
@@ -36,6 +39,7 @@ final class PageShell implements AutoCloseable {
                 .redirectError(directory.resolve("trace").toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("NOMAD_"));
         builder.environment().put("PATH", ProgramDirectory.find(directory) + ":" + System.getenv("PATH"));
+        builder.environment().put("STEPPE_JAVA_OPTIONS", JAVA_OPTIONS);
         Process shell = builder.start();
         input = shell.outputWriter(StandardCharsets.UTF_8);
         completions = shell.inputReader(StandardCharsets.UTF_8);
