@@ -101,9 +101,11 @@ final class ServerTokensTest {
         servers.close();
     }
 
-    private static void registerNode(Map<String, String> attributes) throws Exception {
+    private static void registerNode(Map<String, String> more) throws Exception {
+        TreeMap<String, String> attributes = new TreeMap<>(more);
+        attributes.put("driver.exec", "1");
         Node node = Node.of("n1", "dc1", new Resources(1_000, 1_000, 1_000)).toBuilder()
-                .attributes(new TreeMap<>(attributes))
+                .attributes(attributes)
                 .build();
         server.request(id -> new GatewayMessage.Propose(id, new Command.RegisterNodes(List.of(node))))
                 .get();
