@@ -118,6 +118,8 @@ final class ForwardingTest {
                     all.get(region.equals("east") ? 0 : 1).await("/v1/namespace/n" + i);
                 }
             }
+            String ofNomad = logs.replace("region=west", "region=global"); // Its user has named no region.
+            assertEquals("hello\n", client.get(ofNomad).text());
             assertEquals(
                     allocation.path("NodeID"), client.read("/v1/agent/self").at("/stats/client/node_id"));
             assertEquals(

@@ -303,7 +303,7 @@ public final class ApiServer implements AutoCloseable {
             }
             InputCheck.Passed passed =
                     InputCheck.of(route, match.parameters(), Query.of(request.query()), request.body());
-            Query query = passed.query();
+            Query query = Forwarding.withoutFilledInRegion(own, match, passed.query());
             String region = query.text("region");
             if (!own.access().isServer() && !Forwarding.staysOnClient(own, match, query, request)) {
                 forwarding.toServers(own, route, query, request, exchange);

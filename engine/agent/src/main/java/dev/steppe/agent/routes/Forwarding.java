@@ -16,6 +16,7 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.RouteTable;
 import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.Regions;
 import dev.steppe.model.placement.AllocationId;
 import java.util.StringJoiner;
 
@@ -28,6 +29,25 @@ final class Forwarding {
     Forwarding(Forwarder forwarder, boolean needsOperator) {
         this.forwarder = forwarder;
         this.needsOperator = needsOperator;
+    }
+
+    /**
+     * Nomad's command reads logs and files straight from the agent of the node, and names the region {@code global} if
+     * its user has named none. The id of an allocation of this agent says better which region is meant.
+     */
+    static Query withoutFilledInRegion(Region own, RouteTable.Match match, Query query) {
+        Route route = match.route();
+        if (route == null
+                || !route.path().startsWith(ApiPaths.CLIENT)
+                || !query.text("region").equals(Regions.DEFAULT_NAME)) {
+            return query;
+        }
+        return hasAllocation(own, match.parameters().getOrDefault("id", "")) ? query.with("region", "") : query;
+    }
+
+    private static boolean hasAllocation(Region own, String allocation) {
+        AllocationId id = own.ids().allocation(allocation);
+        return id != null && own.access().clientOf(id) != null;
     }
 
     /** Whether the agent of a client serves the request itself: it concerns the agent, or its machine. */
@@ -58,8 +78,7 @@ final class Forwarding {
         if (allocation == null || !node.isEmpty()) {
             return isOwnNode;
         }
-        AllocationId id = own.ids().allocation(allocation);
-        return id != null && own.access().clientOf(id) != null;
+        return hasAllocation(own, allocation);
     }
 
     /** Throws {@link ServedElsewhere} if the call concerns another node or server of its region. */
