@@ -60,7 +60,12 @@ final class AgentConnections {
         if (tls != null) {
             tls.secure(options, isKeyless);
         }
-        return loops.createHttpClient(options, new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX));
+        return loops.httpClientBuilder()
+                .with(options)
+                .with(new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX))
+                // The requests on a connection report its fault. Vert.x would also log it, in a format of its own.
+                .withConnectHandler(connection -> connection.exceptionHandler(fault -> {}))
+                .build();
     }
 
     /** New connections use the files as they are now; open ones go on. Blocks. */

@@ -70,7 +70,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP API of the regions of one process, each on a port of its own; every port reaches every region. Requests
- * about tasks on other machines, and those for regions elsewhere, are passed on. Requests are read by event loops and
+ * about tasks on other machines, and those for regions elsewhere, are forwarded. Requests are read by event loops and
  * answered by a few workers. Job files, large bodies and the files of tasks have threads of their own, so that they
  * hold up nothing else. Thread-safe.
  */
