@@ -6,14 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.message.RaftMessage.AppendRequest;
 import dev.steppe.raft.message.RaftMessageDecoder;
+import dev.steppe.raft.message.RaftMessageEncoder;
 import dev.steppe.raft.node.InvokedGroup.Server;
 import dev.steppe.raft.node.ProposalRecord.Outcome;
 import dev.steppe.transport.memory.FrameFault;
+import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Test;
 
 /** A leader whose process was paused while the others continued. */
 class PausedLeaderTest {
     private final RaftMessageDecoder decoder = new RaftMessageDecoder(InvokedGroup.CLUSTER_ID, 24);
+    private final RaftMessageEncoder encoder = new RaftMessageEncoder(InvokedGroup.CLUSTER_ID);
 
     /** Runs every server but {@code paused}. */
     private static void roundsWithout(InvokedGroup group, Server paused, int rounds) {
@@ -42,12 +45,17 @@ class PausedLeaderTest {
         group.network.deliverAll(10_000);
         old.node.doWork();
         group.network.judgeBy((from, to, buffer, offset, length) -> {
+            if (to.memberId() != old.id) {
+                return FrameFault.DELIVER;
+            }
             decoder.decode(buffer, offset, length);
-            boolean isCommittedRun = decoder.message() instanceof AppendRequest request
-                    && request.entryCount() > 0
-                    && request.commitIndex() >= request.lastIndex();
-            // Of the messages to the old leader only entries pass that are committed by then.
-            return to.memberId() != old.id || isCommittedRun ? FrameFault.DELIVER : FrameFault.DROP;
+            if (!(decoder.message() instanceof AppendRequest probe) || probe.entryCount() == 0) {
+                return FrameFault.DROP;
+            }
+            // The old leader gets only the probe, and that as an older release repeats it: with its entries committed.
+            probe.after(probe.prevIndex(), probe.prevTerm(), probe.lastIndex());
+            encoder.encode(probe, (MutableDirectBuffer) buffer, offset);
+            return FrameFault.DELIVER;
         });
         roundsWithout(group, old, 5_000);
         Server successor = group.servers.stream()
