@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>S15: The same log produces the same state on every server.
  *   <li>S16: Whatever happens to other regions, a healthy allocation of the current version is not stopped.
  *   <li>S17: A stop from another region spares every version that was submitted after it.
+ *   <li>S18: It spares no version that was accepted before it, unless it waits for a staged version.
  *   <li>L1: Once all faults have ended, a version that works succeeds in every region.
  *   <li>L2: Every rollout ends, or reaches a status that only an operator can change. A region does not wait if the
  *       policy fails it with another region.

@@ -8,7 +8,7 @@ import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Checks the rules S17 and L9 of {@link RolloutChecker}. Times are those of the simulation. */
+/** Checks the rules S17, S18 and L9 of {@link RolloutChecker}. Times are those of the simulation. */
 final class StopChecker {
     private final RegionWorld world;
     /** When each submission was accepted, by the time at which it was sent. */
@@ -42,6 +42,10 @@ final class StopChecker {
         if (hasLaterVersion && hasStopped) {
             world.violate(
                     "S17", region.name() + " stops a version that is later than the stop of " + stop.fromRegion());
+        } else if (staged == null && runsVersionFromBefore(after, stop.timeMs())) {
+            world.violate(
+                    "S18",
+                    region.name() + " spares a version that was accepted before the stop of " + stop.fromRegion());
         } else if (hasLaterVersion || hasStopped) {
             world.met(hasStopped ? RegionMark.STOP_DELIVERED : RegionMark.STOP_OVERTAKEN);
         }
@@ -58,7 +62,7 @@ final class StopChecker {
                         .anyMatch(key -> StopIntent.readable(sender.view(), key) != null)) {
                     return target.name() + " does not confirm the stop of " + sender.name();
                 }
-                if (runsVersionFromBefore(target, lastStopMs.getOrDefault(sender.name(), Long.MIN_VALUE))) {
+                if (runsVersionFromBefore(target.view(), lastStopMs.getOrDefault(sender.name(), Long.MIN_VALUE))) {
                     return target.name() + " runs a version that was accepted before the stop of " + sender.name();
                 }
             }
@@ -67,8 +71,8 @@ final class StopChecker {
     }
 
     /** A rollback does not count: a later version may have returned to an earlier one. */
-    private boolean runsVersionFromBefore(SimRegion region, long timeMs) {
-        JobVersion current = region.view().job(SimJobs.APP);
+    private boolean runsVersionFromBefore(StateView view, long timeMs) {
+        JobVersion current = view.job(SimJobs.APP);
         return current != null
                 && !current.stopped()
                 && current.specVersion() == current.version()
