@@ -23,8 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Four regions with TLS and ACLs, which find each other by {@code retry_join}. The first is authoritative. Each has a
@@ -114,10 +112,20 @@ final class FourRegionsTest {
      * killed the connection ends; the same token then works at another region. A connection to the agent of a client
      * outlives everything, but reaches no region while that client's servers are away.
      */
-    @ParameterizedTest(name = "{0} servers in each region")
-    @ValueSource(ints = {1, 3})
+    @Test
     @Tag("extended")
-    void oneTokenOverOneConnectionDrivesAllRegionsWhileEachFails(int serverCount) throws Exception {
+    void oneTokenOverOneConnectionDrivesAllRegionsWhileEachFails() throws Exception {
+        failEachRegion(1);
+    }
+
+    /** The same with three servers in each region, which are thirteen processes at a time. */
+    @Test
+    @Tag("extended")
+    void oneTokenOverOneConnectionDrivesRegionsOfThreeServersWhileEachFails() throws Exception {
+        failEachRegion(3);
+    }
+
+    private void failEachRegion(int serverCount) throws Exception {
         AgentFixture agents = opened(AgentFixture.ofClasses(directory));
         SingleConnection first = federate(
                 serverCount,
