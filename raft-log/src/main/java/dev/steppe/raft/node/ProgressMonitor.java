@@ -95,14 +95,13 @@ final class ProgressMonitor {
         isRemovalReported = newIsReported;
     }
 
-    /**
-     * A leader sees its own removal in the log. A server that was disconnected meanwhile has to be onRemovalReported.
-     */
+    /** A leader sees its own removal in the log. A server that was disconnected meanwhile has to be told. */
     private boolean hasLeft(RaftCore core) {
         long directoryId = core.settings().directoryId();
-        hasBelonged |= core.membership().admits(memberId, directoryId);
+        boolean belongs = core.membership().admits(memberId, directoryId);
+        hasBelonged |= belongs;
         long committedIndex = Math.max(core.commitIndex(), core.logTerms().baseIndex());
-        return hasBelonged && !core.membershipAt(committedIndex).admits(memberId, directoryId);
+        return hasBelonged && !belongs && !core.membershipAt(committedIndex).admits(memberId, directoryId);
     }
 
     private List<FollowerProgress> followers(RaftCore core, long nowNs) {

@@ -168,6 +168,24 @@ class ProgressStatusTest {
         assertFalse(group.leader().node.status().group().isRemoved());
     }
 
+    /** After a restart, a server does not know that the entry which added it is committed. */
+    @Test
+    void showsNoRemovalToAnAddedServerThatRestartsAlone() {
+        InvokedGroup group = new InvokedGroup(1, 616);
+        commit(group, 50);
+        Server founder = group.leader();
+        Server added = group.join(2);
+        change(group, new MembershipChange.AddLearner(new Membership.Server(2, 0, "server-2", 0)));
+        group.agree();
+        added.stopAmongOthers();
+        founder.stop();
+
+        added.start();
+        pass(group, 300);
+
+        assertFalse(added.node.status().group().isRemoved());
+    }
+
     @Test
     void givesEveryNumberAName() {
         InvokedGroup group = new InvokedGroup(3, 616);
