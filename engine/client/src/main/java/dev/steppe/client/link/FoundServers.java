@@ -56,7 +56,7 @@ final class FoundServers {
     /** Servers with a new link, which have yet to be asked whether they are proxies. */
     private final ArrayDeque<Integer> unidentified = new ArrayDeque<>();
 
-    /** The proxies whose next report is requested at {@link #checkDueMs}. */
+    /** The servers that are or may be proxies, whose next report is requested at {@link #checkDueMs}. */
     private final ArrayDeque<Integer> unchecked = new ArrayDeque<>();
 
     private long checkDueMs;
@@ -138,12 +138,12 @@ final class FoundServers {
         }
         while (!unidentified.isEmpty()) {
             requestedMs = nowMs;
-            identify(unidentified.removeFirst());
+            identify(unidentified.removeFirst(), true);
         }
         if (nowMs >= checkDueMs) {
             checkDueMs = nowMs + PROXY_CHECK_MS;
             while (!unchecked.isEmpty()) {
-                identify(unchecked.removeFirst());
+                identify(unchecked.removeFirst(), false);
             }
         }
         // A proxy that responds like a follower has been removed, and names the voters when it is asked.
@@ -161,14 +161,23 @@ final class FoundServers {
         return 1;
     }
 
-    private void identify(int memberId) {
+    private void identify(int memberId, boolean isNewLink) {
         requests.askMember(memberId, new FindServers(requestIds.getAsLong()), response -> {
-            boolean mayBeProxy = !(response instanceof Servers || response instanceof Refused);
-            if (mayBeProxy && configured.containsKey(memberId) && !unchecked.contains(memberId)) {
+            if (mayBeProxy(memberId, response) && configured.containsKey(memberId) && !unchecked.contains(memberId)) {
                 unchecked.add(memberId);
             }
-            onResponse(memberId, response);
+            // The list of a removed server grows old, and must not replace that of the leader at every check.
+            if (isNewLink || memberId == proxyId || response instanceof Proxy) {
+                onResponse(memberId, response);
+            }
         });
+    }
+
+    /** A proxy responds like a follower without a leader while it counts as removed, which it may after a restart. */
+    private static boolean mayBeProxy(int memberId, Answer response) {
+        return response instanceof Servers servers
+                ? servers.leaderId() <= 0 || servers.servers().stream().noneMatch(voter -> voter.memberId() == memberId)
+                : !(response instanceof Refused);
     }
 
     /** The leader or a proxy reports that the members have changed. */

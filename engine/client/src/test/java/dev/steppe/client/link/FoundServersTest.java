@@ -108,6 +108,19 @@ final class FoundServersTest {
     }
 
     @Test
+    void returnsToAProxyThatCountedAsRemovedWhenItsLinkBegan() throws Exception {
+        isProxyRemoved = true;
+        GatewayClient client = start();
+        request(client, 1);
+
+        isProxyRemoved = false;
+        pass(client, 3);
+        request(client, 1);
+
+        assertEquals(List.of(1L, 2L), acceptingIds);
+    }
+
+    @Test
     void usesTheVotersOnlyWhileItsProxyReachesNoLeader() throws Exception {
         GatewayClient client = start();
         request(client, 1);
