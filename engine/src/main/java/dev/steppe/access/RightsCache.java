@@ -5,6 +5,7 @@ import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateView;
+import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * cannot fill it.
  */
 public final class RightsCache {
-    private record Generation(@Nullable KeyValue marker, Rights anonymous, Map<String, Rights> byHash) {}
+    /** {@code view} is the last one that was found to have the marker. */
+    private record Generation(
+            @Nullable KeyValue marker, Rights anonymous, Map<String, Rights> byHash, WeakReference<StateView> view) {}
 
     private volatile @Nullable Generation latest;
 
@@ -43,14 +46,23 @@ public final class RightsCache {
         return rights.at(wallTimeMs);
     }
 
+    /** Whether {@code view} has a marker. */
+    public boolean hasMarker(StateView view) {
+        return generationOf(view).marker() != null;
+    }
+
     @SuppressWarnings("ReferenceEquality") // A restored snapshot may have an equal marker and other tokens.
     private Generation generationOf(StateView view) {
-        KeyValue marker = AclTables.marker(view);
-        Generation generation = latest;
-        if (generation == null || generation.marker() != marker) {
-            generation = new Generation(marker, AclTables.anonymousRights(view), new ConcurrentHashMap<>());
-            latest = generation;
+        Generation old = latest;
+        if (old != null && old.view().refersTo(view)) {
+            return old;
         }
+        KeyValue marker = AclTables.marker(view);
+        WeakReference<StateView> checked = new WeakReference<>(view);
+        Generation generation = old != null && old.marker() == marker
+                ? new Generation(marker, old.anonymous(), old.byHash(), checked)
+                : new Generation(marker, AclTables.anonymousRights(view), new ConcurrentHashMap<>(), checked);
+        latest = generation;
         return generation;
     }
 }

@@ -44,7 +44,8 @@ final class ServerTokens implements TokenResolver {
     @Override
     public Rights rights(String secret) {
         StateView view = region.access().view();
-        if (!config.isEnforced(region.access().authority().hasAclsIn(view))) {
+        if (!config.isEnforced(
+                cache.hasMarker(view) || region.access().authority().hasAclsIn(view))) {
             return Rights.DISABLED;
         }
         long nowMs = wallClock.getAsLong();
