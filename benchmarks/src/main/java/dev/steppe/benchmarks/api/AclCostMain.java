@@ -37,9 +37,9 @@ public final class AclCostMain {
     private static final int FIRST_PORT = 14646;
     private static final int CONNECTIONS = 25;
     private static final int WARMUP_TURNS = 60;
-    private static final int TURNS = 41;
+    private static final int TURNS = 301;
     private static final int READS_PER_TURN = 500;
-    private static final int SUBMISSIONS_PER_TURN = 50;
+    private static final int SUBMISSIONS_PER_TURN = 200;
     private static final long POLL_MS = 50;
     private static final String POLICY = "{'Name': 'own', 'Rules': 'namespace \\'default\\' { policy = \\'write\\' }'}";
     private static final String JOB = """
