@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RegionMutantTest {
     private static final Path JAR = Path.of("target", "steppe-mutants.jar");
     private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(60);
-    private static final int SEEDS_MAX = 1_000;
+    private static final int SEEDS_MAX = 5_000;
+
+    /** It shows in about one run of a thousand, and only after the faults, whose phase would be wasted time. */
+    private static final String SHOWS_AT_REST = "RM4";
 
     private static List<String> mutants() throws Exception {
         try (Stream<Path> ofRollouts = Files.list(Path.of("../../engine/src/mutants"));
@@ -39,7 +42,8 @@ class RegionMutantTest {
     void findsKnownMistakes(String mutant) throws Exception {
         assumeTrue(Files.isReadable(JAR), "the jar of mutants is not built yet: it is part of test-compile");
         try (MutantLoader loader = MutantLoader.open(JAR, mutant)) {
-            Map<?, ?> tree = loader.run(RegionSimulation.class, 1, -SEEDS_MAX, FAULTS_NS, null, line -> {});
+            long faultsNs = mutant.equals(SHOWS_AT_REST) ? TimeUnit.SECONDS.toNanos(1) : FAULTS_NS;
+            Map<?, ?> tree = loader.run(RegionSimulation.class, 1, -SEEDS_MAX, faultsNs, null, line -> {});
             List<?> failed = (List<?>) Objects.requireNonNull(tree.get("failedSeeds"));
             assertFalse(failed.isEmpty(), mutant + " survives " + SEEDS_MAX + " seeds");
         }
