@@ -7,6 +7,7 @@ import dev.steppe.command.sbe.CompactPlansDecoder;
 import dev.steppe.command.sbe.CompactPlansEncoder;
 import dev.steppe.command.sbe.MessageHeaderEncoder;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.Basis;
 import dev.steppe.model.placement.Plan.DeploymentChange;
@@ -231,29 +232,29 @@ final class CompactPlanCodec {
         last.evalIndex = evalIndex;
         last.ordinal = -1;
         int placeCount = reader.count(5);
-        List<Place> places = new ArrayList<>(placeCount);
+        PlaceColumns.Builder places = new PlaceColumns.Builder(jobVersion, placeCount);
         for (int i = 0; i < placeCount; i++) {
-            places.add(place(jobVersion));
+            takePlace(places);
         }
         Plan plan = new Plan(
                 evalIndex << ID_BITS | number,
                 job,
                 basis,
                 false,
-                places,
+                places.build(),
                 List.of(),
                 List.of(),
                 new DeploymentChange(List.of(), 0, false));
         return new Numbered(sequence, conclusion == 0 ? plan : plan.concludingAt(conclusion));
     }
 
-    private Place place(long jobVersion) throws MalformedBytes {
+    private void takePlace(PlaceColumns.Builder places) throws MalformedBytes {
         String group = names.take(reader);
         String nodeId = nodes.take(reader);
         last.nodeSpecIndex += reader.var();
         last.ordinal = number(last.ordinal + 1L + reader.var());
         last.score = number(last.score + reader.var());
-        return new Place(group, last.ordinal, nodeId, last.nodeSpecIndex, jobVersion, false, null, last.score);
+        places.add(group, last.ordinal, nodeId, last.nodeSpecIndex, last.score);
     }
 
     private int number(long value) throws MalformedBytes {

@@ -77,6 +77,16 @@ public interface VerifyView {
     /** Non-terminal allocations on the node, ordered by id. */
     List<Allocation> liveAllocationsOn(int nodeOrdinal);
 
+    /** The allocations of {@link #allocationsOfJob}, without their records. */
+    default AllocationCursor cursorOfJob(JobKey key) {
+        return AllocationCursor.of(allocationsOfJob(key));
+    }
+
+    /** The allocations of {@link #liveAllocationsOn}, without their records. */
+    default AllocationCursor liveCursorOn(int nodeOrdinal) {
+        return AllocationCursor.of(liveAllocationsOn(nodeOrdinal));
+    }
+
     /**
      * Allocations that are shutting down on the node, ordered by id. They keep their ports, cores, devices and volumes,
      * but no amounts of CPU, memory and disk. Empty if apply does not follow {@link ApplyRule#HELD_UNTIL_ENDED}.

@@ -1,0 +1,83 @@
+package dev.steppe.state;
+
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.History;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads allocations field by field, without creating their records. It begins before the first allocation; the fields
+ * are those of {@link Allocation}, and only the methods that say so allocate. Used by one thread; a cursor of the
+ * transaction is valid until the next write.
+ */
+public interface AllocationCursor {
+
+    /** A cursor over records. */
+    static AllocationCursor of(List<Allocation> records) {
+        return new RecordCursor(records);
+    }
+
+    /** Number of allocations, wherever the cursor is. */
+    int count();
+
+    /** Moves to the next allocation; false if there is none. */
+    boolean next();
+
+    /** Moves to the allocation at {@code position}, from 0 and below {@link #count()}. */
+    void moveTo(int position);
+
+    /** The current position, from 0. */
+    int position();
+
+    /** Allocates. */
+    AllocationId id();
+
+    JobKey job();
+
+    String group();
+
+    /** The number in its name. */
+    int ordinal();
+
+    String nodeId();
+
+    Allocation.Origin origin();
+
+    Resources resources();
+
+    /** Allocates, unless it is null. */
+    @Nullable
+    AllocationId previous();
+
+    Allocation.Status status();
+
+    long createIndex();
+
+    long modifyIndex();
+
+    /** Allocates if the allocation has ports. */
+    Held held();
+
+    /** Allocates. */
+    History history();
+
+    /**
+     * Whether its history has nothing but times and the summary of its tasks: no successor, preemption, transition,
+     * reschedule attempt, follow-up or status set by the server.
+     */
+    boolean hasPlainHistory();
+
+    /** See {@link Allocation#isTerminal()}. */
+    default boolean isTerminal() {
+        Allocation.Status status = status();
+        return status.desired() != Allocation.DesiredStatus.RUN
+                || status.client().isTerminal();
+    }
+
+    /** The whole allocation; allocates about 200 bytes. Records of one allocation are equal, but not identical. */
+    Allocation record();
+}
