@@ -2,7 +2,6 @@ package dev.steppe.benchmarks.place;
 
 import dev.steppe.benchmarks.fixture.Fleets;
 import dev.steppe.benchmarks.fixture.InterleavedRuns;
-import dev.steppe.state.StateView;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -20,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What apply spends on a job that comes alone: two entries and two views. Workload: {@link LoneJobs}. Expected: at most
- * 10 KB a job.
+ * What apply spends on a job that comes alone: two entries and two views. Workload: {@link RecordedLog#ofLoneJobs}.
+ * Expected: at most 10 KB a job.
  *
  * <p>{@code java -jar benchmarks/target/benchmarks.jar LoneJobBenchmark -prof gc}, whose bytes include the registration
  * of the nodes. {@link #main} leaves those out, and measures another build if its {@code steppe.jar} comes first on the
@@ -35,18 +34,19 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(3)
 public class LoneJobBenchmark {
     private static final String FLEET = "fleet5k";
+    private static final int JOB_COUNT = 10_000;
     private static final int ROUNDS = 20;
 
     /** See {@link Fleets}. */
     @Param(FLEET)
     public String fleet;
 
-    private LoneJobs log;
+    private RecordedLog log;
 
     /** Records the log. */
     @Setup(Level.Trial)
     public void record() {
-        log = new LoneJobs(Fleets.nodeCount(fleet));
+        log = RecordedLog.ofLoneJobs(Fleets.nodeCount(fleet), JOB_COUNT);
     }
 
     /** Empties the state. */
@@ -57,20 +57,20 @@ public class LoneJobBenchmark {
 
     /** One operation is one job. */
     @Benchmark
-    @OperationsPerInvocation(LoneJobs.JOB_COUNT)
-    public StateView applies() {
+    @OperationsPerInvocation(JOB_COUNT)
+    public int applies() {
         return log.applyJobs();
     }
 
     /** Prints processor time and bytes a job, the medians of {@value #ROUNDS} rounds. */
     public static void main(String[] arguments) {
-        LoneJobs log = new LoneJobs(Fleets.nodeCount(FLEET));
+        RecordedLog log = RecordedLog.ofLoneJobs(Fleets.nodeCount(FLEET), JOB_COUNT);
         InterleavedRuns runs = new InterleavedRuns()
                 .with("rewind", () -> {
                     log.rewind();
                     return 1;
                 })
-                .with("apply", () -> log.applyJobs().jobCount())
+                .with("apply", log::applyJobs)
                 .run(ROUNDS, ROUNDS);
         System.out.printf(Locale.ROOT, "%.1f us, %,.0f bytes a job%n", runs.ns("apply") / 1e3, runs.bytes("apply"));
     }

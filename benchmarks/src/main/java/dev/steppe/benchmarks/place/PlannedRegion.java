@@ -72,10 +72,14 @@ public final class PlannedRegion {
 
     /** Their clients report these allocations as complete. */
     void complete(List<Allocation> allocations) {
+        report(allocations, ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
+    }
+
+    /** Their clients report this status for these allocations. */
+    void report(List<Allocation> allocations, ClientStatus client, Allocation.Health health) {
         List<Command> commands = new ArrayList<>();
         for (Allocation allocation : allocations) {
-            var report = new Command.ReportAllocations.Report(
-                    allocation.id(), ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
+            var report = new Command.ReportAllocations.Report(allocation.id(), client, health);
             commands.add(new Command.ReportAllocations(allocation.nodeId(), List.of(report)));
         }
         write(commands);

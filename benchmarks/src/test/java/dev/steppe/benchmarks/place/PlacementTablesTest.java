@@ -21,6 +21,20 @@ final class PlacementTablesTest {
     }
 
     @Test
+    void measuresApplyForLargeJobsAndJobsOfOne() throws Exception {
+        List<String> lines = rows(Printed.by(() -> ApplyMain.main(new String[] {"1", "100"})));
+
+        assertEquals(2 + 2, lines.size(), lines::toString);
+    }
+
+    @Test
+    void updatesEveryAllocationInEachWay() throws Exception {
+        List<String> lines = rows(Printed.by(() -> UpdateMain.main(new String[] {"1", "100"})));
+
+        assertEquals(2 + 3, lines.size(), lines::toString);
+    }
+
+    @Test
     void comparesDecisionsWithFenzo() throws Exception {
         List<String> lines = rows(Printed.by(() -> FenzoMain.main(new String[] {"1", "300", "4"})));
         assertEquals(2 + 1, lines.size(), lines::toString);

@@ -1,0 +1,171 @@
+package dev.steppe.benchmarks.place;
+
+import com.sun.management.ThreadMXBean;
+import dev.steppe.applier.PlanAnswer;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.planner.PlanAttempt;
+import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.state.StateView;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * What it costs to update a service of 1,000 running allocations, for each allocation: the CPU time and the allocated
+ * bytes of the planner, and of the applier and apply together. The reports of clients are not counted.
+ *
+ * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.place.UpdateMain [ROUNDS [NODES]]} with the
+ * exports of {@code steppe.jvm.flags}. Default: 40 measured rounds after as many unmeasured ones, on 5,000 nodes.
+ * Baseline: another build, through {@link dev.steppe.benchmarks.fixture.PairedMain}.
+ */
+public final class UpdateMain {
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private static final long SEED = 20_261_226;
+    private static final int JOB_SIZE = 1_000;
+
+    private final PlannedRegion region;
+    private final Planner planner = new Planner(PlannerConfig.DEFAULT);
+
+    private enum Kind {
+        IN_PLACE("in place", Update.NONE),
+        AT_ONCE("destructive, at once", Update.NONE),
+        ROLLING(
+                "destructive, in ten steps",
+                Update.DEFAULT.toBuilder().maxParallel(JOB_SIZE / 10).build());
+
+        private final String text;
+
+        @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
+        private final Update policy;
+
+        Kind(String text, Update policy) {
+            this.text = text;
+            this.policy = policy;
+        }
+
+        Job first(String id) {
+            return job(id, 256);
+        }
+
+        Job second(String id) {
+            return this == IN_PLACE ? first(id).withPriority(60) : job(id, 320);
+        }
+
+        private Job job(String id, int memoryMb) {
+            Task task = Task.of("run", "exec", 250, memoryMb);
+            return Job.of(id, TaskGroup.of("work", JOB_SIZE, task).withUpdate(policy));
+        }
+    }
+
+    /** CPU time and allocated bytes of the calling thread. */
+    private static final class Cost {
+        private long ns;
+        private long bytes;
+
+        <T> T add(Supplier<T> work) {
+            long startBytes = THREADS.getCurrentThreadAllocatedBytes();
+            long startNs = THREADS.getCurrentThreadCpuTime();
+            T result = work.get();
+            ns += THREADS.getCurrentThreadCpuTime() - startNs;
+            bytes += THREADS.getCurrentThreadAllocatedBytes() - startBytes;
+            return result;
+        }
+    }
+
+    private UpdateMain(int nodeCount) {
+        region = new PlannedRegion(MixedWork.nodes(SEED, nodeCount));
+    }
+
+    /** Takes the number of measured rounds and the number of nodes. */
+    public static void main(String[] arguments) {
+        int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 40;
+        int nodeCount = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5_000;
+        System.out.println("| update | all, ns | planner, ns | B | applier and apply, ns | B |");
+        System.out.println("|---|--:|--:|--:|--:|--:|");
+        for (Kind kind : Kind.values()) {
+            new UpdateMain(nodeCount).print(kind, rounds);
+        }
+    }
+
+    private void print(Kind kind, int rounds) {
+        List<Cost> planning = new ArrayList<>();
+        List<Cost> committing = new ArrayList<>();
+        for (int round = -rounds; round < rounds; round++) {
+            String id = "service" + round;
+            deploy(kind.first(id), new Cost(), new Cost());
+            Cost planned = new Cost();
+            Cost committed = new Cost();
+            deploy(kind.second(id), planned, committed);
+            if (round >= 0) {
+                planning.add(planned);
+                committing.add(committed);
+            }
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "| %s | %,.0f | %,.0f | %,.0f | %,.0f | %,.0f |%n",
+                kind.text,
+                medianNs(planning) + medianNs(committing),
+                medianNs(planning),
+                leastBytes(planning),
+                medianNs(committing),
+                leastBytes(committing));
+    }
+
+    /** Submits the job, and plans it until all its allocations run this version and are healthy. */
+    private void deploy(Job job, Cost planning, Cost committing) {
+        Evaluation evaluation = region.submit(List.of(job)).get(0).evaluation();
+        Supplier<PlanAttempt> attempt = () -> planner.attempt(evaluation, region.view());
+        for (Plan plan = planning.add(attempt).plan();
+                plan != null;
+                plan = planning.add(attempt).plan()) {
+            List<Plan> plans = List.of(plan);
+            PlanAnswer response = committing.add(() -> region.commit(plans)).get(0);
+            if (!(response instanceof PlanAnswer.Committed)) {
+                throw new IllegalStateException("a plan was not committed: " + response);
+            }
+            List<Allocation> rows = region.view().allocationsOfJob(job.key());
+            region.report(
+                    rows.stream().filter(Allocation::isShuttingDown).toList(), ClientStatus.COMPLETE, Health.UNKNOWN);
+            region.report(
+                    rows.stream()
+                            .filter(row -> !row.isTerminal() && !row.isReported())
+                            .toList(),
+                    ClientStatus.RUNNING,
+                    Health.HEALTHY);
+        }
+        checkUpdated(job, region.view());
+    }
+
+    private static void checkUpdated(Job job, StateView view) {
+        long version = Objects.requireNonNull(view.job(job.key())).version();
+        long updatedCount = view.allocationsOfJob(job.key()).stream()
+                .filter(row -> !row.isTerminal() && row.origin().jobVersion() == version)
+                .count();
+        if (updatedCount != JOB_SIZE) {
+            throw new IllegalStateException("only " + updatedCount + " allocations run the new version");
+        }
+    }
+
+    private static double medianNs(List<Cost> costs) {
+        long[] sorted = costs.stream().mapToLong(cost -> cost.ns).sorted().toArray();
+        return (double) sorted[sorted.length / 2] / JOB_SIZE;
+    }
+
+    /** The compiler removes some allocations, so the minimum is the figure of compiled code. */
+    private static double leastBytes(List<Cost> costs) {
+        return (double) costs.stream().mapToLong(cost -> cost.bytes).min().orElseThrow() / JOB_SIZE;
+    }
+}
