@@ -16,6 +16,7 @@ import dev.steppe.planner.PlanAttempt;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.api.machine.EntryPosition;
+import dev.steppe.state.StateStore;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -90,6 +91,13 @@ final class RecordedLog {
             }
             return logs;
         }
+    }
+
+    /** The state before the first entry of a log that was recorded at {@code level}. */
+    static StateStore emptyState(int level) {
+        StateStore store = StateStore.ofEmptyLog();
+        store.tx().putLevel(level);
+        return store;
     }
 
     /** What {@code fsm} makes of entry {@code index}. */

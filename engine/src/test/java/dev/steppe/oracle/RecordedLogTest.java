@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.steppe.fsm.EngineFsm;
-import dev.steppe.state.StateStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -18,9 +17,7 @@ final class RecordedLogTest {
     void answersAtAReleasedLevelAsItsReleaseDid(int level) throws IOException {
         List<List<RecordedLog.Entry>> logs = logs("level-" + level + ".log.gz");
         for (int region = 0; region < logs.size(); region++) {
-            StateStore store = StateStore.ofEmptyLog();
-            store.tx().putLevel(level);
-            EngineFsm fsm = new EngineFsm(store, view -> {});
+            EngineFsm fsm = new EngineFsm(RecordedLog.emptyState(level), view -> {});
             long index = 0;
             for (RecordedLog.Entry then : logs.get(region)) {
                 RecordedLog.Entry now = RecordedLog.replayed(fsm, ++index, then.bytes(), then.nowMs());
