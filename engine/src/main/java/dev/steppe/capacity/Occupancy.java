@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,30 @@ public final class Occupancy {
         occupancy.takeAll(shuttingDown);
         occupancy.takeAll(live);
         return occupancy;
+    }
+
+    /** Whether {@code number} is a port that the node reserves on none of its addresses. Allocates nothing. */
+    public static boolean isAssignable(Node node, int number) {
+        boolean isAssignable = number >= 1
+                && number <= PORT_MAX
+                && !isIn(node.equipment().ports().reserved(), number);
+        List<NodeNetwork> networks = node.equipment().networks();
+        for (int network = 0; network < networks.size(); network++) {
+            List<NodeNetwork.Address> addresses = networks.get(network).addresses();
+            for (int i = 0; i < addresses.size(); i++) {
+                isAssignable &= !isIn(addresses.get(i).reserved(), number);
+            }
+        }
+        return isAssignable;
+    }
+
+    private static boolean isIn(List<PortRange> ranges, int number) {
+        for (int i = 0; i < ranges.size(); i++) {
+            if (ranges.get(i).first() <= number && number <= ranges.get(i).last()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Marks as in use what the allocations hold. */

@@ -120,6 +120,9 @@ final class CompactPlanCodec {
                 && basis.deploymentModifyIndex() == 0
                 && plan.stops().isEmpty()
                 && plan.updates().isEmpty();
+        if (plan.places() instanceof PlaceColumns columns) {
+            return isPlain && (columns.isEmpty() || columns.jobVersion() == basis.jobVersion());
+        }
         for (int i = 0; i < plan.places().size() && isPlain; i++) {
             Place place = plan.places().get(i);
             isPlain = !place.inDeployment() && place.previous() == null && place.jobVersion() == basis.jobVersion();
@@ -144,16 +147,29 @@ final class CompactPlanCodec {
         List<Place> places = plan.places();
         writer.var(places.size());
         for (int i = 0; i < places.size(); i++) {
-            Place place = places.get(i);
-            names.put(place.group(), writer);
-            nodes.put(place.nodeId(), writer);
-            writer.var(place.nodeSpecIndex() - last.nodeSpecIndex)
-                    .var((long) place.ordinal() - last.ordinal - 1)
-                    .var((long) place.score() - last.score);
-            last.nodeSpecIndex = place.nodeSpecIndex();
-            last.ordinal = place.ordinal();
-            last.score = place.score();
+            if (places instanceof PlaceColumns columns) {
+                putPlace(
+                        columns.group(i),
+                        columns.ordinal(i),
+                        columns.nodeId(i),
+                        columns.nodeSpecIndex(i),
+                        columns.score(i));
+            } else {
+                Place place = places.get(i);
+                putPlace(place.group(), place.ordinal(), place.nodeId(), place.nodeSpecIndex(), place.score());
+            }
         }
+    }
+
+    private void putPlace(String group, int ordinal, String nodeId, long nodeSpecIndex, int score) {
+        names.put(group, writer);
+        nodes.put(nodeId, writer);
+        writer.var(nodeSpecIndex - last.nodeSpecIndex)
+                .var((long) ordinal - last.ordinal - 1)
+                .var((long) score - last.score);
+        last.nodeSpecIndex = nodeSpecIndex;
+        last.ordinal = ordinal;
+        last.score = score;
     }
 
     /** Reads the entry of {@code length} bytes that {@code cursor} has opened. */

@@ -1,6 +1,7 @@
 package dev.steppe.codec;
 
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.DeploymentChange;
 import dev.steppe.model.placement.Plan.Eviction;
@@ -106,7 +107,8 @@ record PlanDetailCodec(
                 && plan.evictions().isEmpty()
                 && plan.followUps().isEmpty()
                 && plan.deployment().adjust().isEmpty();
-        for (int i = 0; i < plan.places().size() && isPlain; i++) {
+        boolean areColumns = plan.places() instanceof PlaceColumns; // These have no details.
+        for (int i = 0; !areColumns && i < plan.places().size() && isPlain; i++) {
             isPlain = isPlain(plan.places().get(i));
         }
         for (int i = 0; i < plan.stops().size() && isPlain; i++) {

@@ -259,7 +259,7 @@ public final class GarbageCollectionRules {
     public boolean isCollectable(NodeRow row) {
         return row.status() == NodeStatus.DOWN
                 && row.modifyIndex() <= cutoffs.nodeIndex()
-                && state.liveAllocationsOn(row.ordinal()).isEmpty()
+                && state.liveCountOn(row.ordinal()) == 0
                 && state.volumes().stream().noneMatch(volume -> isOn(volume, row));
     }
 

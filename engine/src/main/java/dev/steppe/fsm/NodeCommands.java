@@ -20,6 +20,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -167,8 +168,8 @@ final class NodeCommands {
     private static Set<JobKey> jobsOn(EntryTx entry, List<NodeRow> nodes) {
         TreeSet<JobKey> jobs = new TreeSet<>();
         for (NodeRow node : nodes) {
-            for (Allocation row : entry.state().liveAllocationsOn(node.ordinal())) {
-                jobs.add(row.slot().job());
+            for (AllocationCursor row = entry.state().liveCursorOn(node.ordinal()); row.next(); ) {
+                jobs.add(row.job());
             }
         }
         return jobs;

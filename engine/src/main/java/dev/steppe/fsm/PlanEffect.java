@@ -15,6 +15,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
@@ -213,19 +214,44 @@ final class PlanEffect {
         int placedCount = 0;
         int eviction = 0;
         List<Plan.Eviction> evictions = plan.evictions();
-        for (int i = 0; i < places.size(); i++) {
+        int i = 0;
+        while (i < places.size()) {
             AllocationId id = AllocationId.of(entry.term(), sequence, i);
             for (; eviction < evictions.size() && evictions.get(eviction).place() == i; eviction++) {
                 if (verdict.holdsPlace(i)) {
                     evict(evictions.get(eviction).id(), id);
                 }
             }
+            int end = i + 1;
             if (verdict.holdsPlace(i)) {
-                place(id, places.get(i), verdict.nodeOf(i), verdict.amountOf(i));
-                placedCount++;
+                Plan.Place place = places.get(i);
+                Allocation first = place(id, place, verdict.nodeOf(i), verdict.amountOf(i));
+                if (places instanceof PlaceColumns columns && evictions.isEmpty()) {
+                    end = placeSiblings(first, columns, end, sharedValues(place).group());
+                }
+                placedCount += end - i;
             }
+            i = end;
         }
         return placedCount;
+    }
+
+    /** Writes the places from {@code from} on that are like {@code first} from their columns; returns their end. */
+    private int placeSiblings(Allocation first, PlaceColumns places, int from, TaskGroup group) {
+        if (!group.needs().volumes().isEmpty() || first.origin().deploymentId() != 0) {
+            return from; // Each claims volumes, or counts in a deployment.
+        }
+        int to = from;
+        while (to < places.size()
+                && verdict.holdsPlace(to)
+                && places.group(to).equals(group.name())
+                && verdict.amountOf(to).equals(first.resources())) {
+            to++;
+        }
+        if (to > from) {
+            entry.state().placeSiblings(first, places, from, to, verdict::nodeOf);
+        }
+        return to;
     }
 
     private void evict(AllocationId victim, AllocationId id) {
@@ -245,7 +271,7 @@ final class PlanEffect {
         preemptedJobs.add(row.slot().job());
     }
 
-    private void place(AllocationId id, Plan.Place place, NodeRow node, Resources amount) {
+    private Allocation place(AllocationId id, Plan.Place place, NodeRow node, Resources amount) {
         SharedValues shared = sharedValues(place);
         TaskGroup group = shared.group();
         Allocation.Origin origin = shared.origin();
@@ -269,6 +295,7 @@ final class PlanEffect {
             deltas.canary(origin.deploymentId(), group, id);
         }
         hasChangedAllocations = true;
+        return row;
     }
 
     /** Shared values for a placement, reused from the previous one if they are equal. */

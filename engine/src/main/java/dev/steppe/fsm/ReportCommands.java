@@ -16,7 +16,6 @@ import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.History.Transition;
 import dev.steppe.model.refusal.RefusalCode;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,8 +31,6 @@ final class ReportCommands {
     private final EntryTx entry;
     private final DeploymentDeltas deltas = new DeploymentDeltas();
     private final TreeMap<JobKey, Trigger> triggers = new TreeMap<>();
-    /** What a history has last become in this entry. Look-up only, never iterated. */
-    private final IdentityHashMap<History, History> successors = new IdentityHashMap<>(4);
 
     private ReportCommands(EntryTx entry) {
         this.entry = entry;
@@ -126,26 +123,13 @@ final class ReportCommands {
         Allocation after = row.with(
                 row.origin(),
                 Allocation.Status.of(before.desired(), client, health, before.description()),
-                shared(
-                        row.history(),
-                        tasks,
-                        client == before.client() ? row.history().modifyTimeMs() : entry.nowMs()),
+                row.history()
+                        .withTasks(
+                                tasks, client == before.client() ? row.history().modifyTimeMs() : entry.nowMs()),
                 entry.index());
         entry.state().putAllocation(after);
         VolumeClaims.releaseAfter(entry, row, after);
         note(row, after);
-    }
-
-    /** Allocations that were placed together and report the same keep sharing one history, to save memory. */
-    private History shared(History before, History.Tasks tasks, long modifyTimeMs) {
-        History known = successors.get(before);
-        if (known == null
-                || known.modifyTimeMs() != modifyTimeMs
-                || !known.tasks().equals(tasks)) {
-            known = before.withTasks(tasks, modifyTimeMs);
-            successors.put(before, known);
-        }
-        return known;
     }
 
     private void note(Allocation before, Allocation after) {

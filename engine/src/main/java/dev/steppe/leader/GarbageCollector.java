@@ -18,6 +18,7 @@ import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -275,7 +276,11 @@ final class GarbageCollector {
                 }
             }
             case ALLOCATIONS -> {
-                Allocation row = rows.allocationAt(ordinal);
+                AllocationCursor stored = rows.allocationCursorAt(ordinal);
+                if (!stored.isTerminal()) {
+                    return;
+                }
+                Allocation row = stored.record();
                 if ((rules.isCollectable(row) && !EphemeralDisks.isAwaited(row, current))
                         || rules.hasEndedInSilence(row)) {
                     batch.allocations.add(row.id());

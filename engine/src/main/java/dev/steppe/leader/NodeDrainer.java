@@ -10,6 +10,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History.Transition;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.List;
@@ -117,19 +118,20 @@ public final class NodeDrainer {
         StateContent content = newView.content();
         int ordinal = content.allocationFrom(0);
         while (ordinal != StateContent.NONE) {
-            follow(content.allocationAt(ordinal));
+            follow(content.allocationCursorAt(ordinal));
             ordinal = content.allocationFrom(ordinal + 1);
         }
     }
 
-    private void follow(Allocation row) {
-        if (isEnding(row) && draining.contains(row.nodeId())) {
+    private void follow(AllocationCursor row) {
+        if (isEnding(row.status()) && draining.contains(row.nodeId())) {
             ending.add(row.id());
         }
     }
 
-    private static boolean isEnding(Allocation row) {
-        return row.isServerTerminal() && !row.status().client().isTerminal();
+    private static boolean isEnding(Allocation.Status status) {
+        return status.desired() != Allocation.DesiredStatus.RUN
+                && !status.client().isTerminal();
     }
 
     /** Whether the latest changes concern a drain. Most do not, and there is rarely a draining node. */
@@ -145,9 +147,9 @@ public final class NodeDrainer {
         if (draining.isEmpty()) {
             return false;
         }
-        for (Allocation row : newView.journal().allocationRows()) {
+        for (AllocationCursor row = newView.journal().allocationCursor(); row.next(); ) {
             follow(row);
-            isConcerned |= waitingJobs.contains(row.slot().job()) || ending.contains(row.id());
+            isConcerned |= waitingJobs.contains(row.job()) || (!ending.isEmpty() && ending.contains(row.id()));
         }
         return isConcerned || newView.journal().jobs().stream().anyMatch(waitingJobs::contains);
     }
@@ -202,7 +204,7 @@ public final class NodeDrainer {
         TreeSet<String> nodeIds = new TreeSet<>();
         ending.removeIf(id -> {
             Allocation row = current.allocation(id);
-            return row == null || !isEnding(row) || row.history().modifyTimeMs() + ENDING_MAX_MS <= nowMs;
+            return row == null || !isEnding(row.status()) || row.history().modifyTimeMs() + ENDING_MAX_MS <= nowMs;
         });
         for (AllocationId id : ending) {
             Allocation row = current.allocation(id);

@@ -9,6 +9,8 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.AllocationChanges;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -86,11 +88,12 @@ final class NodeWatches {
             return;
         }
         boolean hasEndedShutdown = false;
-        for (Allocation row : view.journal().allocationRows()) {
-            Allocation old = row.createIndex() > before.index() ? null : before.allocation(row.id());
+        for (AllocationChanges change = new AllocationChanges(before, view); change.next(); ) {
+            AllocationCursor row = change.now();
+            AllocationCursor old = change.before();
             hasEndedShutdown |= old != null && old.isShuttingDown() && !row.isShuttingDown();
             if (isNewToClient(old, row)) {
-                note(row.id(), clients.get(row.nodeId()));
+                note(row, clients.get(row.nodeId()));
             }
         }
         if (hasEndedShutdown) {
@@ -120,17 +123,17 @@ final class NodeWatches {
     }
 
     /** Most changes are what the client itself has reported: that an allocation runs, or is healthy. */
-    private static boolean isNewToClient(@Nullable Allocation before, Allocation row) {
+    private static boolean isNewToClient(@Nullable AllocationCursor before, AllocationCursor row) {
         return (before == null || before.isTerminal())
                 ? !row.isTerminal()
                 : row.isTerminal() || !before.origin().equals(row.origin());
     }
 
-    private void note(AllocationId id, @Nullable NodeClient client) {
+    private void note(AllocationCursor row, @Nullable NodeClient client) {
         if (client == null || client.toldIndex == 0) {
             return;
         }
-        client.changes.add(id);
+        client.changes.add(row.id());
         if (client.changes.size() > CHANGES_MAX) {
             client.forget();
         }

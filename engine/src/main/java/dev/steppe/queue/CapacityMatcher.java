@@ -9,6 +9,8 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.state.AllocationChanges;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -91,13 +93,14 @@ final class CapacityMatcher {
         boolean areVolumesFreed = !mounting.isEmpty()
                 && !after.sharesSettingsWith(before)
                 && !after.volumes().equals(before.volumes());
-        for (Allocation now : after.journal().allocationRows()) {
+        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
+            AllocationCursor now = change.now();
             if (now.createIndex() > before.index()) {
                 onPlaced(now);
             }
-            if (now.isTerminal() && FreedNodes.hasFreed(before, now)) {
+            if (now.isTerminal() && FreedNodes.hasFreed(change)) {
                 // The end of a sibling may satisfy distinct_property on other nodes.
-                Waiter sibling = waiters.get(now.slot().job());
+                Waiter sibling = waiters.get(now.job());
                 if (sibling != null && sibling.demands.stream().anyMatch(CapacityMatcher::dependsOnSiblings)) {
                     affected.add(sibling);
                 }
@@ -114,12 +117,11 @@ final class CapacityMatcher {
     }
 
     /** The view counts the allocation from now on, so its grant must not. */
-    private void onPlaced(Allocation placed) {
-        Waiter waiter = waiters.get(placed.slot().job());
+    private void onPlaced(AllocationCursor placed) {
+        Waiter waiter = waiters.get(placed.job());
         NodeRow node = waiter == null || waiter.grants.isEmpty() ? null : view.node(placed.nodeId());
         if (waiter != null && node != null) {
-            ClaimTable.Grant grant =
-                    claims.consume(waiter, node.ordinal(), placed.slot().group());
+            ClaimTable.Grant grant = claims.consume(waiter, node.ordinal(), placed.group());
             if (grant != null) {
                 count(grant.demand, node.ordinal(), -1);
             }
@@ -333,10 +335,15 @@ final class CapacityMatcher {
 
     private boolean isUpdating(Waiter waiter) {
         JobVersion version = waiter.version;
-        return version != null
-                && version.spec().type() == JobType.SERVICE
-                && view.allocationsOfJob(waiter.job).stream()
-                        .anyMatch(row -> !row.isTerminal() && row.origin().jobVersion() != version.version());
+        if (version == null || version.spec().type() != JobType.SERVICE) {
+            return false;
+        }
+        for (AllocationCursor row = view.cursorOfJob(waiter.job); row.next(); ) {
+            if (!row.isTerminal() && row.origin().jobVersion() != version.version()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasOtherVersion(Waiter waiter) {
@@ -347,11 +354,11 @@ final class CapacityMatcher {
                 || known.indexes().jobModifyIndex() != now.indexes().jobModifyIndex();
     }
 
-    private boolean mayMountVolumes(Allocation allocation) {
+    private boolean mayMountVolumes(AllocationCursor allocation) {
         Allocation.Origin origin = allocation.origin();
-        JobVersion version = view.jobVersion(allocation.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
+        JobVersion version = view.jobVersion(allocation.job(), origin.jobCreateIndex(), origin.jobVersion());
         return version == null
-                || version.spec().group(allocation.slot().group()).stream()
+                || version.spec().group(allocation.group()).stream()
                         .anyMatch(group -> !group.needs().volumes().isEmpty());
     }
 

@@ -1,7 +1,8 @@
 package dev.steppe.queue;
 
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.AllocationChanges;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
 
@@ -36,8 +37,8 @@ final class FreedNodes {
         if (before.nodeHash() != after.nodeHash()) {
             after.journal().forEachNode(ordinal -> freed.set(ordinal, isNewOrChanged(before, after, ordinal)));
         }
-        for (Allocation now : after.journal().allocationRows()) {
-            NodeRow node = hasFreed(before, now) ? after.node(now.nodeId()) : null;
+        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
+            NodeRow node = hasFreed(change) ? after.node(change.now().nodeId()) : null;
             if (node != null && node.isReady()) {
                 freed.set(node.ordinal());
             }
@@ -45,9 +46,10 @@ final class FreedNodes {
         return freed;
     }
 
-    /** Whether the allocation has given up something since {@code before}. */
-    static boolean hasFreed(StateView before, Allocation now) {
-        Allocation old = now.createIndex() > before.index() ? null : before.allocation(now.id());
+    /** Whether the allocation has given up something in this change. */
+    static boolean hasFreed(AllocationChanges change) {
+        AllocationCursor now = change.now();
+        AllocationCursor old = change.before();
         if (old == null) {
             return now.isTerminal(); // No view showed it live, but a planner may have counted it in flight.
         }

@@ -4,6 +4,7 @@ import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
 import java.util.LinkedHashMap;
@@ -91,7 +92,7 @@ final class NodeOffering {
     /** Whether the free amounts of the fleet are enough for each group of an all-at-once job, taken by itself. */
     private boolean mayAllFit(Waiter waiter) {
         // Of a job that has run before, only the reconciler knows how many allocations it still wants.
-        boolean isExact = view.allocationsOfJob(waiter.job).isEmpty()
+        boolean isExact = view.allocationCountOf(waiter.job) == 0
                 && waiter.demands.stream()
                         .allMatch(demand -> demand.needs != null
                                 && demand.needs.isCurrent()
@@ -133,10 +134,14 @@ final class NodeOffering {
 
     private boolean lacksAllocation(Waiter waiter, TaskGroup group) {
         JobVersion version = Objects.requireNonNull(waiter.version);
-        return view.liveAllocationsOn(ordinal).stream()
-                .noneMatch(live -> live.slot().job().equals(waiter.job)
-                        && live.slot().group().equals(group.name())
-                        && live.origin().jobCreateIndex() == version.indexes().createIndex()
-                        && live.origin().jobVersion() == version.version());
+        for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+            if (live.job().equals(waiter.job)
+                    && live.group().equals(group.name())
+                    && live.origin().jobCreateIndex() == version.indexes().createIndex()
+                    && live.origin().jobVersion() == version.version()) {
+                return false;
+            }
+        }
+        return true;
     }
 }

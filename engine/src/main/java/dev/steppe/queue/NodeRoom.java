@@ -8,6 +8,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.NodeOffer;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,8 +78,13 @@ final class NodeRoom {
 
     /** A new one for each offer, which adds its ports to it. */
     private Occupancy occupancy() {
-        Occupancy occupancy =
-                Occupancy.of(node, staying(view.liveAllocationsOn(ordinal)), staying(view.shuttingDownOn(ordinal)));
+        List<Allocation> holders = new ArrayList<>();
+        for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+            if (!live.held().isNone()) {
+                holders.add(live.record());
+            }
+        }
+        Occupancy occupancy = Occupancy.of(node, staying(holders), staying(view.shuttingDownOn(ordinal)));
         taken.forEach(occupancy::take);
         return occupancy;
     }

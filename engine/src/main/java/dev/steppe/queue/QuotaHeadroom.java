@@ -2,12 +2,13 @@ package dev.steppe.queue;
 
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.node.Node;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QuotaGrant;
+import dev.steppe.state.AllocationChanges;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -70,10 +71,11 @@ final class QuotaHeadroom {
             return false;
         }
         boolean hasChanged = false;
-        for (Allocation now : after.journal().allocationRows()) {
-            String quota = after.quotaOf(now.slot().job().namespace());
+        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
+            AllocationCursor now = change.now();
+            String quota = after.quotaOf(now.job().namespace());
             Account account = quota == null ? null : accounts.get(quota);
-            if (account != null && now.isTerminal() && FreedNodes.hasFreed(before, now)) {
+            if (account != null && now.isTerminal() && FreedNodes.hasFreed(change)) {
                 account.freedIndex = after.index();
                 account.onGrowth();
             }
@@ -194,8 +196,7 @@ final class QuotaHeadroom {
     /** What an all-at-once job that has never run needs in all; nothing for any other job. */
     private Usage gangUsage(Waiter waiter) {
         Usage sum = Usage.NONE;
-        if (waiter.demands.get(0).isAllAtOnce()
-                && view.allocationsOfJob(waiter.job).isEmpty()) {
+        if (waiter.demands.get(0).isAllAtOnce() && view.allocationCountOf(waiter.job) == 0) {
             for (Demand demand : waiter.demands) {
                 Demand.Needs needs = Objects.requireNonNull(demand.needs);
                 sum = sum.plus(needs.usage().least().times(needs.job().type().isOnEveryNode() ? 0 : demand.count));

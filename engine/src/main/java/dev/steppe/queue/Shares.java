@@ -5,9 +5,10 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.state.AllocationChanges;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.NamespaceUsage;
 import dev.steppe.state.StateView;
 import java.math.BigInteger;
@@ -37,8 +38,15 @@ final class Shares {
     }
 
     void onView(StateView before, StateView after) {
-        for (Allocation now : after.journal().allocationRows()) {
-            usage.change(before.allocation(now.id()), now);
+        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
+            AllocationCursor now = change.now();
+            AllocationCursor old = change.before();
+            boolean wasLive = old != null && !old.isTerminal();
+            if (wasLive == now.isTerminal()) {
+                usage.add(
+                        now.job().namespace(),
+                        Usage.of(now.resources(), now.held()).times(wasLive ? -1 : 1));
+            }
         }
         if (before.nodeHash() != after.nodeHash()) {
             capacity = capacityOf(after);

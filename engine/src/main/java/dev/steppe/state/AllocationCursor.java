@@ -62,6 +62,9 @@ public interface AllocationCursor {
     /** Allocates if the allocation has ports. */
     Held held();
 
+    /** Whether it holds a port with this number, on any address. */
+    boolean holdsPort(int number);
+
     /** Allocates. */
     History history();
 
@@ -72,11 +75,10 @@ public interface AllocationCursor {
     boolean hasPlainHistory();
 
     /** See {@link Allocation#isTerminal()}. */
-    default boolean isTerminal() {
-        Allocation.Status status = status();
-        return status.desired() != Allocation.DesiredStatus.RUN
-                || status.client().isTerminal();
-    }
+    boolean isTerminal();
+
+    /** See {@link Allocation#isShuttingDown()}. */
+    boolean isShuttingDown();
 
     /** The whole allocation; allocates about 200 bytes. Records of one allocation are equal, but not identical. */
     Allocation record();

@@ -23,8 +23,8 @@ final class GrowingSlot {
         allocations = stored.allocations();
     }
 
-    void add(int ordinal) {
-        allocations = allocations.with(ordinal);
+    void add(int firstOrdinal, int count) {
+        allocations = allocations.withRange(firstOrdinal, count);
     }
 
     /** Removes the slot and returns it with its new allocations; null if there is none. */

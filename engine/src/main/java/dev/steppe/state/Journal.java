@@ -5,10 +5,13 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.table.AllocationShape;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 
@@ -23,7 +26,8 @@ public final class Journal {
     private final long sinceIndex;
     private final int[] nodeOrdinals;
     private final List<JobKey> jobs;
-    private final List<Allocation> allocations;
+    private final Rows<AllocationShape> allocationRows;
+    private final OrdinalRun allocations;
     private final long[] evaluations;
     private final long[] deployments;
     private final List<String> keys;
@@ -45,11 +49,8 @@ public final class Journal {
         this.sinceIndex = sinceIndex;
         this.nodeOrdinals = nodeOrdinals;
         this.jobs = List.copyOf(jobs);
-        Allocation[] rows = new Allocation[allocations.length];
-        for (int i = 0; i < rows.length; i++) {
-            rows[i] = state.allocations().at(allocations[i]);
-        }
-        this.allocations = List.of(rows);
+        allocationRows = state.allocations();
+        this.allocations = OrdinalRun.of(allocations);
         this.evaluations = ids(evaluations, state.evaluations(), Evaluation::id);
         this.deployments = ids(deployments, state.deployments(), Deployment::id);
         this.keys = keys;
@@ -67,7 +68,7 @@ public final class Journal {
     public int rowCount() {
         return nodeOrdinals.length
                 + jobs.size()
-                + allocations.size()
+                + allocations.rowCount()
                 + evaluations.length
                 + deployments.length
                 + keys.size();
@@ -97,23 +98,40 @@ public final class Journal {
 
     /** Allocations that were placed or changed. */
     public List<AllocationId> allocations() {
-        return new AllocationIds();
+        return new OnDemand<>(AllocationCursor::id);
     }
 
-    /** The same allocations as they are in the view of this journal, which saves looking each one up. */
+    /** The same allocations as they are in the view of this journal; the list creates a record whenever it is read. */
     public List<Allocation> allocationRows() {
-        return allocations;
+        return new OnDemand<>(AllocationCursor::record);
     }
 
-    private final class AllocationIds extends AbstractList<AllocationId> implements RandomAccess {
+    /** The same without records. */
+    public AllocationCursor allocationCursor() {
+        return storedAllocations();
+    }
+
+    StoredCursor storedAllocations() {
+        return new StoredCursor(allocationRows, allocations);
+    }
+
+    private final class OnDemand<T> extends AbstractList<T> implements RandomAccess {
+        private final Function<AllocationCursor, T> reader;
+
+        private OnDemand(Function<AllocationCursor, T> reader) {
+            this.reader = reader;
+        }
+
         @Override
-        public AllocationId get(int index) {
-            return allocations.get(index).id();
+        public T get(int index) {
+            AllocationCursor cursor = storedAllocations();
+            cursor.moveTo(index);
+            return reader.apply(cursor);
         }
 
         @Override
         public int size() {
-            return allocations.size();
+            return allocations.rowCount();
         }
     }
 

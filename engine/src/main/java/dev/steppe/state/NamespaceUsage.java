@@ -1,10 +1,8 @@
 package dev.steppe.state;
 
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the live allocations of each namespace use. It is derived from the state, and no part of it: its owner builds it
@@ -18,21 +16,13 @@ public final class NamespaceUsage {
     /** The usage in {@code state}. Reads every live allocation. */
     public static NamespaceUsage of(StateReads state) {
         NamespaceUsage usage = new NamespaceUsage();
-        state.allocations().forEachOpen(live -> usage.change(null, live));
+        state.forEachLiveAllocation(live -> usage.add(live.slot().job().namespace(), Usage.of(live)));
         return usage;
     }
 
     /** The usage of one namespace. */
     public Usage in(String namespace) {
         return byNamespace.getOrDefault(namespace, Usage.NONE);
-    }
-
-    /** An allocation was written; {@code before} is null if it is new. */
-    public void change(@Nullable Allocation before, Allocation now) {
-        boolean wasLive = before != null && !before.isTerminal();
-        if (wasLive == now.isTerminal()) {
-            add(now.slot().job().namespace(), Usage.of(now).times(wasLive ? -1 : 1));
-        }
     }
 
     /** Adds amounts that no allocation has yet; negative amounts take them back. */

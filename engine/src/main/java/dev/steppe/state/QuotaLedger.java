@@ -22,14 +22,13 @@ final class QuotaLedger {
         }
     }
 
-    /** An allocation was written; {@code before} is null if it is new. */
-    void onAllocation(@Nullable Allocation before, Allocation now) {
+    /** An allocation was written; {@code wasLive} is false if it is new. */
+    void onAllocation(boolean wasLive, Allocation now) {
         QuotaAccounts current = accounts;
         if (current == null || current.isEmpty()) {
             return;
         }
         String quota = current.quotaOf(now.slot().job().namespace());
-        boolean wasLive = before != null && !before.isTerminal();
         if (quota == null || wasLive != now.isTerminal()) {
             return;
         }
@@ -57,7 +56,7 @@ final class QuotaLedger {
         accounts = current;
         isPublished = false;
         if (!quotas.isEmpty()) {
-            state.allocations().forEachOpen(live -> onAllocation(null, live));
+            state.forEachLiveAllocation(live -> onAllocation(false, live));
         }
         return current;
     }

@@ -116,6 +116,27 @@ final class RecordCursor implements AllocationCursor {
     }
 
     @Override
+    public boolean holdsPort(int number) {
+        List<Held.Port> ports = held().ports();
+        for (int i = 0; i < ports.size(); i++) {
+            if (ports.get(i).number() == number) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public boolean isTerminal() {
+        return record().isTerminal();
+    }
+
+    @Override
+    public boolean isShuttingDown() {
+        return record().isShuttingDown();
+    }
+
+    @Override
     public Allocation record() {
         return records.get(position);
     }

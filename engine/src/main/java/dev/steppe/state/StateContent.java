@@ -12,6 +12,7 @@ import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Page;
 import dev.steppe.state.page.RowRanks;
 import dev.steppe.state.page.Rows;
@@ -134,7 +135,14 @@ public final class StateContent {
 
     /** Allocation {@code ordinal}. */
     public Allocation allocationAt(int ordinal) {
-        return view.allocations().at(ordinal);
+        return view.allocationAt(ordinal);
+    }
+
+    /** The same as a cursor, which is at that allocation and has no other. */
+    public AllocationCursor allocationCursorAt(int ordinal) {
+        StoredCursor cursor = new StoredCursor(view.allocations(), OrdinalRun.EMPTY);
+        cursor.seek(ordinal);
+        return cursor;
     }
 
     /** Number of evaluations. */

@@ -20,6 +20,8 @@ import dev.steppe.state.page.NameIndex;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Page;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.table.AllocationRow;
+import dev.steppe.state.table.AllocationShape;
 import dev.steppe.state.table.ChildRows;
 import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.KeyValueRows;
@@ -33,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Look-ups shared by published views and the running transaction. They return null for unknown ids; lists and
- * iterations have a defined order.
+ * iterations have a defined order. Allocations are stored as columns, so every call that returns one creates its
+ * record.
  */
 public abstract sealed class StateReads implements VerifyView permits StateView, StateTx {
     abstract NodeRows nodeRows();
@@ -45,7 +48,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     abstract ChildRows childRows();
 
-    abstract Rows<Allocation> allocations();
+    abstract Rows<AllocationShape> allocations();
 
     abstract Rows<Evaluation> evaluations();
 
@@ -179,36 +182,34 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return nodeRows().pageOf(nodeOrdinal).live(Page.placeOf(nodeOrdinal)).rowCount();
     }
 
-    /** Whether {@link #liveAllocationsOn} would return the same objects. Allocates nothing. */
-    @SuppressWarnings("ReferenceEquality") // A changed row is a different object.
+    /** Whether {@link #liveAllocationsOn} would return these allocations, unchanged. Creates no records. */
     public final boolean areLiveOn(int nodeOrdinal, Allocation[] rows) {
-        OrdinalRun live = nodeRows().pageOf(nodeOrdinal).live(Page.placeOf(nodeOrdinal));
-        if (live.rowCount() != rows.length) {
-            return false;
+        StoredCursor live = new StoredCursor(allocations(), liveOn(nodeOrdinal));
+        boolean areSame = live.count() == rows.length;
+        while (areSame && live.next()) {
+            areSame = live.isSameAs(rows[live.position()]);
         }
-        Rows<Allocation> all = allocations();
-        for (int i = 0; i < rows.length; i++) {
-            if (all.at(live.at(i)) != rows[i]) {
-                return false;
-            }
-        }
-        return true;
+        return areSame;
     }
 
     @Override
     public final List<Allocation> liveAllocationsOn(int nodeOrdinal) {
-        OrdinalRun live = nodeRows().pageOf(nodeOrdinal).live(Page.placeOf(nodeOrdinal));
-        List<Allocation> rows = new ArrayList<>(live.rowCount());
-        for (int i = 0; i < live.rowCount(); i++) {
-            rows.add(allocations().at(live.at(i)));
-        }
-        return rows;
+        return records(liveOn(nodeOrdinal));
+    }
+
+    @Override
+    public final AllocationCursor liveCursorOn(int nodeOrdinal) {
+        return new StoredCursor(allocations(), liveOn(nodeOrdinal));
+    }
+
+    private OrdinalRun liveOn(int nodeOrdinal) {
+        return nodeRows().pageOf(nodeOrdinal).live(Page.placeOf(nodeOrdinal));
     }
 
     @Override
     public final List<Allocation> shuttingDownOn(int nodeOrdinal) {
         OrdinalRun run = nodeRows().pageOf(nodeOrdinal).shuttingDown(Page.placeOf(nodeOrdinal));
-        return run.rowCount() == 0 || !follows(ApplyRule.HELD_UNTIL_ENDED) ? List.of() : list(run, allocations()::at);
+        return run.rowCount() == 0 || !follows(ApplyRule.HELD_UNTIL_ENDED) ? List.of() : records(run);
     }
 
     @Override
@@ -265,17 +266,23 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     public final boolean isPlacedBetween(JobKey key, long afterIndex, long toIndex) {
         JobSlot slot = slot(key);
         OrdinalRun run = slot == null ? OrdinalRun.EMPTY : slot.allocations();
+        AllocationRow row = new AllocationRow(allocations());
         int from = 0;
         int to = run.rowCount(); // ids ascend with the log index
         while (from < to) {
             int middle = (from + to) >>> 1;
-            if (allocations().at(run.at(middle)).createIndex() <= afterIndex) {
+            row.seek(run.at(middle));
+            if (row.createIndex() <= afterIndex) {
                 from = middle + 1;
             } else {
                 to = middle;
             }
         }
-        return from < run.rowCount() && allocations().at(run.at(from)).createIndex() <= toIndex;
+        if (from == run.rowCount()) {
+            return false;
+        }
+        row.seek(run.at(from));
+        return row.createIndex() <= toIndex;
     }
 
     /** The current versions of the jobs that name {@code parent}, which need not exist, in no defined order. */
@@ -299,13 +306,46 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     @Override
     public final @Nullable Allocation allocation(AllocationId id) {
         int ordinal = allocations().find(id.term(), id.sequence());
-        return ordinal == Rows.ABSENT ? null : allocations().at(ordinal);
+        return ordinal == Rows.ABSENT ? null : allocationAt(ordinal);
+    }
+
+    final Allocation allocationAt(int ordinal) {
+        AllocationRow row = new AllocationRow(allocations());
+        row.seek(ordinal);
+        return row.record();
+    }
+
+    /** Visits every live allocation, ordered by id. */
+    final void forEachLiveAllocation(Consumer<Allocation> visitor) {
+        allocations().forEachOpenOrdinal(ordinal -> visitor.accept(allocationAt(ordinal)));
     }
 
     @Override
     public final List<Allocation> allocationsOfJob(JobKey key) {
         JobSlot slot = slot(key);
-        return slot == null ? List.of() : list(slot.allocations(), allocations()::at);
+        return slot == null ? List.of() : records(slot.allocations());
+    }
+
+    @Override
+    public final AllocationCursor cursorOfJob(JobKey key) {
+        JobSlot slot = slot(key);
+        return new StoredCursor(allocations(), slot == null ? OrdinalRun.EMPTY : slot.allocations());
+    }
+
+    @Override
+    public final int allocationCountOf(JobKey key) {
+        JobSlot slot = slot(key);
+        return slot == null ? 0 : slot.allocations().rowCount();
+    }
+
+    private List<Allocation> records(OrdinalRun run) {
+        List<Allocation> records = new ArrayList<>(run.rowCount());
+        AllocationRow row = new AllocationRow(allocations());
+        for (int i = 0; i < run.rowCount(); i++) {
+            row.seek(run.at(i));
+            records.add(row.record());
+        }
+        return records;
     }
 
     @Override

@@ -2,12 +2,12 @@ package dev.steppe.state;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.state.page.PageCopies;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.table.AllocationShape;
 import dev.steppe.state.table.ChildRows;
 import dev.steppe.state.table.JobIndex;
 import dev.steppe.state.table.JobSlot;
@@ -31,7 +31,7 @@ public final class StateView extends StateReads {
     private final JobIndex jobOrdinals;
     private final Rows<JobSlot> jobSlots;
     private final ChildRows childRows;
-    private final Rows<Allocation> allocations;
+    private final Rows<AllocationShape> allocations;
     private final Rows<Evaluation> evaluations;
     private final Rows<Deployment> deployments;
     private final Settings settings;
@@ -175,7 +175,7 @@ public final class StateView extends StateReads {
     }
 
     @Override
-    Rows<Allocation> allocations() {
+    Rows<AllocationShape> allocations() {
         return allocations;
     }
 

@@ -3,12 +3,12 @@ package dev.steppe.state;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.time.Epoch;
 import dev.steppe.model.time.Timeline;
+import dev.steppe.state.table.AllocationRow;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -66,9 +66,10 @@ final class TimelineRecorder {
 
     /** Visits the entries that created and last changed each row. */
     private static void forEachIndex(StateReads state, LongConsumer visitor) {
+        AllocationRow allocation = new AllocationRow(state.allocations());
         state.allocations().forEachOrdinal(ordinal -> {
-            Allocation row = state.allocations().at(ordinal);
-            visitBoth(visitor, row.createIndex(), row.modifyIndex());
+            allocation.seek(ordinal);
+            visitBoth(visitor, allocation.createIndex(), allocation.modifyIndex());
         });
         state.evaluations().forEachOrdinal(ordinal -> {
             Evaluation row = state.evaluations().at(ordinal);

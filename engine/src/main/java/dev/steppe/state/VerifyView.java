@@ -82,6 +82,11 @@ public interface VerifyView {
         return AllocationCursor.of(allocationsOfJob(key));
     }
 
+    /** The number of those allocations. */
+    default int allocationCountOf(JobKey key) {
+        return allocationsOfJob(key).size();
+    }
+
     /** The allocations of {@link #liveAllocationsOn}, without their records. */
     default AllocationCursor liveCursorOn(int nodeOrdinal) {
         return AllocationCursor.of(liveAllocationsOn(nodeOrdinal));

@@ -41,6 +41,16 @@ final class AssignedResourcesCheck {
                 : "it may use " + held.memoryMaxMb() + " MiB of memory, must be " + memoryMaxMb;
     }
 
+    /** Whether the group requests no port, core or device. */
+    static boolean isNothingRequested(TaskGroup group) {
+        boolean isNothing = group.needs().network().ports().isEmpty();
+        for (int i = 0; isNothing && i < group.tasks().size(); i++) {
+            Task task = group.tasks().get(i);
+            isNothing = task.needs().coreCount() == 0 && task.needs().devices().isEmpty();
+        }
+        return isNothing;
+    }
+
     /** The first resource that is already taken, possibly by the same placement, or null; takes those before it. */
     static @Nullable String take(Held held, Occupancy occupancy) {
         List<Held> parts = new ArrayList<>();

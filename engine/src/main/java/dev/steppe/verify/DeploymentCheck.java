@@ -6,10 +6,12 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.GroupGoal;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -101,11 +103,14 @@ final class DeploymentCheck {
 
     /** Whether allocations of the group run another version; otherwise there is nothing to try canaries for. */
     private static boolean hasOther(JobVersion job, String group, VerifyView view) {
-        return view.allocationsOfJob(job.key()).stream()
-                .anyMatch(row -> row.slot().group().equals(group)
-                        && (row.origin().jobVersion() != job.version()
-                                || row.origin().jobCreateIndex()
-                                        != job.indexes().createIndex()));
+        for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
+            if (row.group().equals(group)
+                    && (row.origin().jobVersion() != job.version()
+                            || row.origin().jobCreateIndex() != job.indexes().createIndex())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** How many allocations the plan itself adds to the deployment, not counting migrations and canaries. */
@@ -128,13 +133,18 @@ final class DeploymentCheck {
     /** Allocations that are replaced before they have ended, so that their replacements exceed the count. */
     private static int extraOf(Plan plan, String group, VerifyView view) {
         int extra = plan.marks().size();
-        for (Allocation row : view.allocationsOfJob(plan.job())) {
+        for (AllocationCursor row = view.cursorOfJob(plan.job()); row.next(); ) {
             ClientStatus client = row.status().client();
+            History.Transition transition = row.hasPlainHistory()
+                    ? History.Transition.NONE
+                    : row.history().transition();
             boolean isReplaced = client == ClientStatus.FAILED
                     || client == ClientStatus.UNKNOWN
-                    || row.history().transition().reschedule()
-                    || row.history().transition().forceReschedule();
-            extra += row.slot().group().equals(group) && !row.isServerTerminal() && isReplaced ? 1 : 0;
+                    || transition.reschedule()
+                    || transition.forceReschedule();
+            extra += row.group().equals(group) && row.status().desired() == Allocation.DesiredStatus.RUN && isReplaced
+                    ? 1
+                    : 0;
         }
         return extra;
     }

@@ -50,7 +50,7 @@ final class EvictionCheck {
     }
 
     private static @Nullable String ofVictim(PlanContext context, Plan.Eviction eviction) {
-        Allocation victim = context.view().allocation(eviction.id());
+        Allocation victim = context.allocation(eviction.id());
         if (victim == null) {
             return "allocation " + eviction.id() + " to be evicted does not exist";
         }
@@ -91,7 +91,7 @@ final class EvictionCheck {
         }
         List<Allocation> victims = new ArrayList<>();
         for (Plan.Eviction eviction : context.plan().evictions()) {
-            Allocation victim = eviction.place() == row ? context.view().allocation(eviction.id()) : null;
+            Allocation victim = eviction.place() == row ? context.allocation(eviction.id()) : null;
             if (victim != null
                     && !victim.isTerminal()
                     && victim.nodeId().equals(node.node().id())) {

@@ -53,7 +53,7 @@ final class FollowUpCheck {
 
     private static @Nullable String ofRow(
             PlanContext context, AllocationId id, int position, boolean isDisconnected, boolean isLost) {
-        Allocation row = context.view().allocation(id);
+        Allocation row = context.allocation(id);
         TaskGroup group = row == null ? null : groupOf(context, row);
         if (row == null || group == null) {
             return "allocation " + id + " has a follow-up, but its group is unknown";

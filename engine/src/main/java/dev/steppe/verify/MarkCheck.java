@@ -35,7 +35,7 @@ final class MarkCheck {
                 !context.isJobGone() && context.job().spec().type().isOnEveryNode();
         Set<MarkKey> seen = new HashSet<>(); // never iterated
         for (Plan.Mark mark : plan.marks()) {
-            Allocation row = context.view().allocation(mark.id());
+            Allocation row = context.allocation(mark.id());
             if (row == null || !row.slot().job().equals(plan.job())) {
                 return "allocation " + mark.id() + " has a mark, but does not belong to job " + plan.job();
             }

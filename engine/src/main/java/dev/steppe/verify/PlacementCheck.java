@@ -9,6 +9,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.placement.QuotaShortage;
@@ -16,6 +17,7 @@ import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.reconcile.DisconnectTimeouts;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -48,6 +50,9 @@ final class PlacementCheck {
 
     /** Why the whole plan is refused because of the allocations that its placements replace, or null. */
     static @Nullable String refusal(PlanContext context) {
+        if (context.plan().places() instanceof PlaceColumns) {
+            return null; // They replace nothing.
+        }
         Set<AllocationId> replaced = new HashSet<>(); // never iterated
         for (Plan.Place place : context.plan().places()) {
             AllocationId id = place.previous();
@@ -67,24 +72,27 @@ final class PlacementCheck {
     }
 
     private static @Nullable String ofPrevious(PlanContext context, Plan.Place place, AllocationId id) {
-        String name = slotOf(context, place).name();
-        Allocation row = context.view().allocation(id);
+        Allocation row = context.allocation(id);
         if (row == null
                 || !row.slot().job().equals(context.plan().job())
                 || !row.slot().group().equals(place.group())) {
-            return name + " replaces allocation " + id + ", which is not one of its group";
+            return replacing(context, place) + ", which is not one of its group";
         }
         if (!context.isStopped(id) && !row.isTerminal() && !context.isDisconnected(row)) {
-            return name + " replaces allocation " + id + ", which is not stopped";
+            return replacing(context, place) + ", which is not stopped";
         }
         String reason = ofAttempt(context, place, row);
         if (reason != null) {
             return reason;
         }
         AllocationId next = row.history().next();
-        Allocation successor = next == null ? null : context.view().allocation(next);
+        Allocation successor = next == null ? null : context.allocation(next);
         boolean isReplaced = successor != null && !successor.isTerminal() && !context.isStopped(successor.id());
-        return isReplaced ? name + " replaces allocation " + id + ", which " + next + " replaces already" : null;
+        return isReplaced ? replacing(context, place) + ", which " + next + " replaces already" : null;
+    }
+
+    private static String replacing(PlanContext context, Plan.Place place) {
+        return slotOf(context, place).name() + " replaces allocation " + place.previous();
     }
 
     /** A placement counts as a reschedule attempt if, and only if, it replaces a failed allocation. */
@@ -146,7 +154,7 @@ final class PlacementCheck {
     private @Nullable String ofSlot(Plan.Place place, PlacedGroup kind) {
         TaskGroup wanted = kind.wanted();
         AllocationId id = place.previous();
-        Allocation previous = id == null ? null : context.view().allocation(id);
+        Allocation previous = id == null ? null : context.allocation(id);
         int count = wanted == null ? 0 : countMax(wanted, kind);
         boolean isNamed = place.ordinal() >= 0
                 && wanted != null
@@ -177,7 +185,7 @@ final class PlacementCheck {
     /** How far canary names may exceed the count: they skip the names that are in use. */
     private int canariesMax() {
         return context.plan().places().size()
-                + context.view().allocationsOfJob(context.plan().job()).size();
+                + context.view().allocationCountOf(context.plan().job());
     }
 
     private @Nullable String ofVersion(Plan.Place place, PlacedGroup kind) {
@@ -303,14 +311,17 @@ final class PlacementCheck {
         }
         boolean isAlone = context.job().spec().type().isOnEveryNode();
         int allocationsMax = node.node().equipment().allocationsMax();
+        if (!isAlone && allocationsMax == 0 && hasOnlyUnusedPorts(place, node)) {
+            return null;
+        }
         Occupancy occupancy = new Occupancy(node.node());
         occupancy.takeAll(ProposedRows.shuttingDownOn(
                 node.ordinal(), context.view(), id -> context.isStopped(id) || evicted.contains(id)));
         Allocation.Slot slot = slotOf(context, place);
         List<Given> there = new ArrayList<>();
-        for (Allocation allocation : context.view().liveAllocationsOn(node.ordinal())) {
-            if (!context.isStopped(allocation.id()) && !evicted.contains(allocation.id())) {
-                there.add(new Given(allocation.slot(), allocation.held()));
+        for (AllocationCursor row = context.view().liveCursorOn(node.ordinal()); row.next(); ) {
+            if (!context.isStopped(row) && (evicted.isEmpty() || !evicted.contains(row.id()))) {
+                there.add(new Given(new Allocation.Slot(row.job(), row.group(), row.ordinal()), row.held()));
             }
         }
         there.addAll(givenOn.getOrDefault(place.nodeId(), List.of()));
@@ -325,6 +336,44 @@ final class PlacementCheck {
         }
         String conflict = AssignedResourcesCheck.take(place.held(), occupancy);
         return conflict == null ? null : place.nodeId() + " refused: " + conflict;
+    }
+
+    /**
+     * Whether the placement holds no cores and devices, and only port numbers that nothing on its node uses on any
+     * address. That is the rule, and needs no {@link Occupancy}.
+     */
+    private boolean hasOnlyUnusedPorts(Plan.Place place, NodeRow node) {
+        Held held = place.held();
+        boolean areUnused = held.cores().isEmpty() && held.devices().isEmpty();
+        for (int i = 0; areUnused && i < held.ports().size(); i++) {
+            int number = held.ports().get(i).number();
+            areUnused = Occupancy.isAssignable(node.node(), number)
+                    && !hasPort(held.ports().subList(0, i), number)
+                    && !isHeld(context.view().liveCursorOn(node.ordinal()), number)
+                    && !isHeld(AllocationCursor.of(context.view().shuttingDownOn(node.ordinal())), number);
+            for (Given given : givenOn.getOrDefault(place.nodeId(), List.of())) {
+                areUnused &= !hasPort(given.held().ports(), number);
+            }
+        }
+        return areUnused;
+    }
+
+    private static boolean hasPort(List<Held.Port> ports, int number) {
+        for (int i = 0; i < ports.size(); i++) {
+            if (ports.get(i).number() == number) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isHeld(AllocationCursor rows, int portNumber) {
+        while (rows.next()) {
+            if (rows.holdsPort(portNumber)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Allocation.Slot slotOf(PlanContext context, Plan.Place place) {

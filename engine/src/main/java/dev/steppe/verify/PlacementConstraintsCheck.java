@@ -89,8 +89,7 @@ final class PlacementConstraintsCheck {
         free(place.previous(), now);
         List<Plan.Eviction> evictions = context.plan().evictions();
         for (; nextEviction < evictions.size() && evictions.get(nextEviction).place() == row; nextEviction++) {
-            Allocation victim =
-                    context.view().allocation(evictions.get(nextEviction).id());
+            Allocation victim = context.allocation(evictions.get(nextEviction).id());
             if (victim != null && context.placed().has(row)) {
                 now.remove(victim);
             }
@@ -114,8 +113,7 @@ final class PlacementConstraintsCheck {
     }
 
     private void free(@Nullable AllocationId id, ProposedAllocations now) {
-        Allocation allocation =
-                id == null || !context.isStopped(id) ? null : context.view().allocation(id);
+        Allocation allocation = id == null || !context.isStopped(id) ? null : context.allocation(id);
         if (allocation != null) {
             now.remove(allocation);
         }

@@ -17,6 +17,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +38,7 @@ final class PlanContext {
     private final @Nullable QuotaBudget quota;
     private final Set<AllocationId> disconnected = new HashSet<>(); // never iterated
     private @Nullable Map<String, LiveCount> live;
+    private @Nullable NamedAllocations named;
 
     /** Numbers of live allocations of a group that count towards its limit: not stopped and not disconnected. */
     static final class LiveCount {
@@ -79,6 +81,20 @@ final class PlanContext {
     /** The state to verify it against. */
     VerifyView view() {
         return view;
+    }
+
+    /** The allocation in the view, or null. */
+    @Nullable
+    Allocation allocation(AllocationId id) {
+        if (named == null) {
+            named = new NamedAllocations(
+                    view,
+                    plan.stops().size()
+                            + plan.updates().size()
+                            + plan.marks().size()
+                            + plan.evictions().size());
+        }
+        return named.get(id);
     }
 
     /** The parser for constraints in this region. */
@@ -142,6 +158,11 @@ final class PlanContext {
         return stops.containsKey(id);
     }
 
+    /** The same for the allocation of a cursor. */
+    boolean isStopped(AllocationCursor row) {
+        return !stops.isEmpty() && stops.containsKey(row.id());
+    }
+
     /** The reason for which the plan stops the allocation; null if it does not. */
     @Nullable
     StopReason stoppedFor(AllocationId id) {
@@ -168,6 +189,11 @@ final class PlanContext {
     /** Whether its node is disconnected, according to the plan or the view. */
     boolean isDisconnected(Allocation row) {
         return row.status().client() == ClientStatus.UNKNOWN || disconnected.contains(row.id());
+    }
+
+    private boolean isDisconnected(AllocationCursor row) {
+        return row.status().client() == ClientStatus.UNKNOWN
+                || (!disconnected.isEmpty() && disconnected.contains(row.id()));
     }
 
     /**
@@ -261,9 +287,9 @@ final class PlanContext {
         Map<String, LiveCount> counted = live;
         if (counted == null) {
             counted = new HashMap<>(); // never iterated
-            for (Allocation row : view.allocationsOfJob(plan.job())) {
-                if (!row.isTerminal() && !isStopped(row.id()) && !isDisconnected(row)) {
-                    counted.computeIfAbsent(row.slot().group(), unused -> new LiveCount())
+            for (AllocationCursor row = view.cursorOfJob(plan.job()); row.next(); ) {
+                if (!row.isTerminal() && !isStopped(row) && !isDisconnected(row)) {
+                    counted.computeIfAbsent(row.group(), unused -> new LiveCount())
                             .add(row.origin().canary());
                 }
             }

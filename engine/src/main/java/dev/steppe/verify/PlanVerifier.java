@@ -5,6 +5,7 @@ import dev.steppe.feasible.ConditionCache;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
@@ -73,8 +74,13 @@ public final class PlanVerifier {
         updates(context, constraintsCheck, refusals);
         marks(context, refusals);
         PlacementCheck places = new PlacementCheck(context, capacity, constraintsCheck);
+        PlainPlacementCheck plain = context.plan().places() instanceof PlaceColumns columns
+                ? new PlainPlacementCheck(context, capacity, columns)
+                : null;
         for (int row = 0; row < context.plan().places().size(); row++) {
-            note(refusals, RowKind.PLACE, row, places.ofPlace(row));
+            if (plain == null || !plain.accepts(row)) {
+                note(refusals, RowKind.PLACE, row, places.ofPlace(row));
+            }
         }
         return verdict(context.plan(), refusals, context.placed());
     }
@@ -136,7 +142,7 @@ public final class PlanVerifier {
     }
 
     private static Allocation known(PlanContext context, AllocationId id) {
-        Allocation row = context.view().allocation(id);
+        Allocation row = context.allocation(id);
         if (row == null) {
             throw Invariant.broken("an allocation disappeared while a plan was verified", id.toString());
         }

@@ -21,17 +21,19 @@ final class ScoreRange {
 
     private ScoreRange() {}
 
+    static boolean isAlwaysValid(int score) {
+        return score >= -ONE && score <= ONE;
+    }
+
     /** Why the score of a place of this version is invalid, or null. Costs nothing if it is between -1 and 1. */
     static @Nullable String refusal(PlanContext context, Job job, Plan.Place place) {
         int score = place.score();
-        TaskGroup group =
-                score >= -ONE && score <= ONE ? null : job.group(place.group()).orElse(null);
+        TaskGroup group = isAlwaysValid(score) ? null : job.group(place.group()).orElse(null);
         if (group == null) {
             return null;
         }
-        long others =
-                (long) context.view().allocationsOfJob(context.plan().job()).size()
-                        + context.plan().places().size();
+        long others = (long) context.view().allocationCountOf(context.plan().job())
+                + context.plan().places().size();
         long count = Math.max(1, group.count());
         long below = ONE + ONE * (others + 1) / count;
         long above = ONE;

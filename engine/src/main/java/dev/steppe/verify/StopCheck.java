@@ -95,7 +95,7 @@ final class StopCheck {
     }
 
     private static @Nullable String ofId(PlanContext context, AllocationId id, Set<AllocationId> named) {
-        Allocation row = context.view().allocation(id);
+        Allocation row = context.allocation(id);
         if (row == null) {
             return "allocation " + id + " does not exist";
         }
@@ -108,7 +108,7 @@ final class StopCheck {
 
     /** The reason of a stop must match the state of the allocation; "not needed" is always valid. */
     private static @Nullable String ofReason(PlanContext context, Plan.Stop stop) {
-        Allocation row = context.view().allocation(stop.id());
+        Allocation row = context.allocation(stop.id());
         if (row == null) {
             return null;
         }
@@ -130,7 +130,7 @@ final class StopCheck {
     /** Whether it replaced an allocation that is still live. */
     private static boolean isSuccessor(PlanContext context, Allocation row) {
         AllocationId id = row.previous();
-        Allocation previous = id == null ? null : context.view().allocation(id);
+        Allocation previous = id == null ? null : context.allocation(id);
         return previous != null && !previous.isServerTerminal();
     }
 
@@ -138,7 +138,7 @@ final class StopCheck {
         if (stop.lost() != (stop.reason() == Plan.StopReason.LOST)) {
             return "allocation " + stop.id() + " lost: " + stop.lost() + ", because: " + stop.reason();
         }
-        Allocation row = context.view().allocation(stop.id());
+        Allocation row = context.allocation(stop.id());
         if (!stop.lost() || row == null || row.status().client() == ClientStatus.UNKNOWN) {
             return null;
         }

@@ -3,7 +3,6 @@ package dev.steppe.fsm;
 import static dev.steppe.state.StateSamples.job;
 import static dev.steppe.state.StateSamples.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
@@ -54,10 +53,10 @@ final class ReportCommandsTest {
     }
 
     @Test
-    void keepsOneHistoryForAllocationsThatReportAlike() {
+    void storesTheTasksThatEachAllocationReports() {
         List<Allocation> rows = reportRunningSince(7, 7);
         assertEquals(7, rows.get(0).history().tasks().runningSinceMs());
-        assertSame(rows.get(0).history(), rows.get(1).history());
+        assertEquals(rows.get(0).history(), rows.get(1).history());
         rows = reportRunningSince(8, 9);
         assertEquals(8, rows.get(0).history().tasks().runningSinceMs());
         assertEquals(9, rows.get(1).history().tasks().runningSinceMs());

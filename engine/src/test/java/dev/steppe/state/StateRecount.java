@@ -13,6 +13,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.table.AllocationPages;
 import dev.steppe.state.table.KeyValueRows;
 import dev.steppe.state.table.NodeColumns;
 import dev.steppe.state.table.RowHash;
@@ -44,7 +45,9 @@ public final class StateRecount {
                 sum(state.jobSlots(), ordinal -> RowHash.of(state.jobSlots().at(ordinal))),
                 sum(
                         state.allocations(),
-                        ordinal -> RowHash.of(state.allocations().at(ordinal))),
+                        ordinal -> state.follows(ApplyRule.HASHES_SHAPES)
+                                ? AllocationPages.hashAsShape(state.allocationAt(ordinal))
+                                : RowHash.of(state.allocationAt(ordinal))),
                 sum(
                         state.evaluations(),
                         ordinal -> RowHash.of(state.evaluations().at(ordinal))),
@@ -66,7 +69,7 @@ public final class StateRecount {
         for (int i = state.allocations().next(0);
                 i != Rows.ABSENT;
                 i = state.allocations().next(i + 1)) {
-            Allocation row = state.allocations().at(i);
+            Allocation row = state.allocationAt(i);
             byJob.computeIfAbsent(row.slot().job(), key -> new ArrayList<>()).add(row.id());
             if (!row.isTerminal()) {
                 long[] sums = used.computeIfAbsent(row.nodeId(), id -> new long[4]);
@@ -128,7 +131,7 @@ public final class StateRecount {
             responses.add(nodeAnswer(state, i));
         }
         state.forEachJob(row -> responses.addAll(jobAnswer(state, row.key())));
-        addAll(responses, state.allocations());
+        state.allocations().forEachOrdinal(ordinal -> responses.add(state.allocationAt(ordinal)));
         addAll(responses, state.evaluations());
         addAll(responses, state.deployments());
         state.forEachOpenEvaluation(responses::add);
@@ -160,11 +163,12 @@ public final class StateRecount {
         assertAscending(Arrays.stream(journal.nodeOrdinals()).asLongStream().toArray());
         assertAscending(journal.evaluations());
         assertAscending(journal.deployments());
-        assertNames(
-                before.allocations(),
-                after.allocations(),
-                named,
-                row -> after.allocations().at(row).id());
+        after.allocations().forEachOrdinal(ordinal -> {
+            Allocation row = after.allocationAt(ordinal);
+            assertTrue(
+                    row.equals(before.allocation(row.id())) || named.contains(row.id()),
+                    () -> "not in the journal: " + row);
+        });
         journal.allocations().forEach(id -> assertTrue(after.allocation(id).modifyIndex() > before.index()));
         assertNames(
                 before.evaluations(),

@@ -20,6 +20,11 @@ public final class OrdinalRun {
         this.rowCount = rowCount;
     }
 
+    /** A run that takes over {@code ordinals}, which ascend. */
+    public static OrdinalRun of(int[] ordinals) {
+        return new OrdinalRun(ordinals, ordinals.length);
+    }
+
     /** How many rows. */
     public int rowCount() {
         return rowCount;
@@ -46,6 +51,16 @@ public final class OrdinalRun {
         int[] capacity = rowCount < ordinals.length ? ordinals : Arrays.copyOf(ordinals, Math.max(2, rowCount * 2));
         capacity[rowCount] = ordinal;
         return new OrdinalRun(capacity, rowCount + 1);
+    }
+
+    /** This run with the {@code count} ordinals from {@code first} on appended. Amortised O(count). */
+    public OrdinalRun withRange(int first, int count) {
+        int end = rowCount + count;
+        int[] capacity = end <= ordinals.length ? ordinals : Arrays.copyOf(ordinals, Math.max(end, rowCount * 2));
+        for (int i = 0; i < count; i++) {
+            capacity[rowCount + i] = first + i;
+        }
+        return new OrdinalRun(capacity, end);
     }
 
     /** This run with {@code ordinal}, which it must not have, at its place. O(n). */

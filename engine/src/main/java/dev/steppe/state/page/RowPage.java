@@ -4,9 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of {@link Rows}: ids in two columns, rows, their hashes, and a bit for each open row. A full page has a slot
- * for each of its places. A page that lost most of its rows is packed: only the remaining rows have a slot, in the same
- * order.
+ * A page of {@link Rows}: ids in two columns, the objects of the rows, their other columns, and a bit for each open
+ * row. A full page has a slot for each of its places. A page that lost most of its rows is packed: only the remaining
+ * rows have a slot, in the same order.
  *
  * <p>Ids never change, so copies of a page share the id columns. Only the newest copy appends, behind the end that the
  * others see, like {@link OrdinalRun}; packing allocates new columns. Pages whose ids all have the same high part share
@@ -23,7 +23,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
     final long[] taken;
 
     /** By chunk and slot. A chunk is created with its first row. */
-    private long[][] hashes;
+    private ColumnChunk[] columns;
 
     private @Nullable Object[][] rows;
 
@@ -44,7 +44,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
         super(batch);
         high = NO_IDS;
         low = new long[ROWS];
-        hashes = new long[CHUNKS][];
+        columns = new ColumnChunk[CHUNKS];
         rows = new Object[CHUNKS][];
         open = new long[ROWS / Long.SIZE];
         taken = new long[ROWS / Long.SIZE];
@@ -55,7 +55,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
         super(batch);
         high = from.high;
         low = from.low;
-        hashes = from.hashes;
+        columns = from.columns;
         rows = from.rows;
         open = from.open.clone();
         taken = from.taken.clone();
@@ -77,32 +77,40 @@ final class RowPage<T> extends Page<RowPage<T>> {
         return (T) rows[slot >> CHUNK_SHIFT][slot & (CHUNK_ROWS - 1)];
     }
 
-    long hashIn(int slot) {
-        return hashes[slot >> CHUNK_SHIFT][slot & (CHUNK_ROWS - 1)];
+    /** The chunk with the columns of a slot that has a row. */
+    ColumnChunk columnsOf(int slot) {
+        return columns[slot >> CHUNK_SHIFT];
     }
 
-    private void write(int slot, @Nullable T row, long hash) {
+    static int placeInChunk(int slot) {
+        return slot & (CHUNK_ROWS - 1);
+    }
+
+    private void write(int slot, @Nullable T row, Cells cells) {
         int chunk = slot >> CHUNK_SHIFT;
         if (slot == usedCount) {
             usedCount++;
             if (slot == chunk << CHUNK_SHIFT) {
-                hashes[chunk] = new long[CHUNK_ROWS];
+                columns[chunk] = new ColumnChunk(ColumnChunk.EMPTY, cells);
                 rows[chunk] = new Object[CHUNK_ROWS];
             }
         } else if (slot < sharedCount && (ownChunks & 1 << chunk) == 0) {
             ownListsOfChunks();
             ownChunks |= 1 << chunk;
-            hashes[chunk] = hashes[chunk].clone();
+            noteCopied(columns[chunk].arrayBytes() + CHUNK_ROWS * Integer.BYTES);
+            columns[chunk] = new ColumnChunk(columns[chunk], cells);
             rows[chunk] = rows[chunk].clone();
-            noteCopied(CHUNK_ROWS * (Long.BYTES + Integer.BYTES));
         }
-        hashes[chunk][slot & (CHUNK_ROWS - 1)] = hash;
-        rows[chunk][slot & (CHUNK_ROWS - 1)] = row;
+        if (!columns[chunk].hasRoomFor(cells)) {
+            columns[chunk] = new ColumnChunk(columns[chunk], cells);
+        }
+        columns[chunk].write(placeInChunk(slot), cells);
+        rows[chunk][placeInChunk(slot)] = row;
     }
 
     private void ownListsOfChunks() {
         if (ownChunks == 0) {
-            hashes = hashes.clone();
+            columns = columns.clone();
             rows = rows.clone();
             noteCopied(2 * CHUNKS * Integer.BYTES);
         }
@@ -169,41 +177,41 @@ final class RowPage<T> extends Page<RowPage<T>> {
     }
 
     /** Stores a row: at the next place of a full page, or in place of an existing row. */
-    void put(int place, T row, long hash, boolean isOpen) {
+    void put(int place, T row, Cells cells, boolean isOpen) {
         int word = place >> 6;
         long bit = 1L << place;
         taken[word] |= bit;
         open[word] = isOpen ? open[word] | bit : open[word] & ~bit;
-        write(slotOf(place), row, hash);
+        write(slotOf(place), row, cells);
     }
 
     /** Removes the row at a place, which must exist. Its id keeps its slot until the page is packed. */
-    void remove(int place) {
+    void remove(int place, Cells scratch) {
         int slot = slotOf(place);
         int slotCount = slotCount();
         taken[place >> 6] &= ~(1L << place);
         open[place >> 6] &= ~(1L << place);
         if (slotCount == ROWS) {
-            write(slot, null, 0);
+            erase(slot, scratch);
             return;
         }
         high = high.clone();
         low = low.clone();
         for (int i = slot; i + 1 < slotCount; i++) {
-            move(i + 1, i);
+            move(i + 1, i, scratch);
         }
-        write(slotCount - 1, null, 0);
+        erase(slotCount - 1, scratch);
     }
 
     /** Shrinks the arrays to the remaining rows; only for a page that has been full. */
-    void pack() {
+    void pack(Cells scratch) {
         high = high.clone();
         low = low.clone();
         int count = 0;
         boolean isWhole = capacity == ROWS;
         for (int place = 0; isWhole && place < ROWS; place++) {
             if ((taken[place >> 6] & 1L << place) != 0) {
-                move(place, count++);
+                move(place, count++, scratch);
             }
         }
         count = isWhole ? count : rowCount();
@@ -211,17 +219,23 @@ final class RowPage<T> extends Page<RowPage<T>> {
         low = Arrays.copyOf(low, count);
         capacity = count;
         for (int slot = count; slot % CHUNK_ROWS != 0; slot++) {
-            write(slot, null, 0); // A moved row must not stay reachable from its former slot.
+            erase(slot, scratch); // A moved row must not stay reachable from its former slot.
         }
         ownListsOfChunks();
         int chunkCount = (count + CHUNK_ROWS - 1) >> CHUNK_SHIFT;
-        Arrays.fill(hashes, chunkCount, CHUNKS, null);
+        Arrays.fill(columns, chunkCount, CHUNKS, null);
         Arrays.fill(rows, chunkCount, CHUNKS, null);
     }
 
-    private void move(int from, int to) {
+    private void move(int from, int to, Cells scratch) {
         high[to] = high[from];
         low[to] = low[from];
-        write(to, rowIn(from), hashIn(from));
+        columnsOf(from).read(placeInChunk(from), scratch);
+        write(to, rowIn(from), scratch);
+    }
+
+    private void erase(int slot, Cells scratch) {
+        scratch.clear();
+        write(slot, null, scratch);
     }
 }

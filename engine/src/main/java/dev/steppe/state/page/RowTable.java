@@ -2,17 +2,30 @@ package dev.steppe.state.page;
 
 import dev.steppe.base.Invariant;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The writer of {@link Rows}; maintains the sum of the hashes of all rows. Owned by the thread of the transaction.
- * Ordinals are never reused; pages shrink as their rows are removed.
+ * The writer of {@link Rows}. A table stores its rows either with columns or with their hashes, whose sum it then
+ * maintains. Owned by the thread of the transaction. Ordinals are never reused; pages shrink as their rows are removed.
  *
- * @param <T> type of the rows, which are immutable
+ * @param <T> type of the objects in the rows, which are immutable
  */
 public final class RowTable<T> {
     private final PageWriter<RowPage<T>> pages = new PageWriter<>(RowPage::new);
+    private final Cells hashCells = new Cells();
+    private final Cells scratch = new Cells();
     private FirstIds firstIds = FirstIds.EMPTY;
-    private Rows<T> rows = new Rows<>(pages.tree(), 0, 0, OrdinalRun.EMPTY, firstIds);
+
+    /** Numbers of the pages that were not dropped. */
+    private OrdinalRun keptPages = OrdinalRun.EMPTY;
+
+    private int ordinalCount;
+    private int rowCount;
+
+    /** Null after a write, until they are read. */
+    private @Nullable Rows<T> rows;
+
     private long[] sharedHigh = {};
     private long lastHigh;
     private long lastLow;
@@ -22,10 +35,15 @@ public final class RowTable<T> {
 
     /** The current rows. Immutable once their batch has ended. */
     public Rows<T> rows() {
-        return rows;
+        Rows<T> current = rows;
+        if (current == null) {
+            current = new Rows<>(pages.tree(), ordinalCount, rowCount, keptPages, firstIds);
+            rows = current;
+        }
+        return current;
     }
 
-    /** Sum of the hashes of all rows, modulo 2^64; does not depend on their order. */
+    /** Sum of the hashes of all rows, modulo 2^64; does not depend on their order. Only for rows with hashes. */
     public long hashSum() {
         return hashSum;
     }
@@ -35,27 +53,37 @@ public final class RowTable<T> {
         return pages.copies();
     }
 
-    /** Adds a row, whose id must be above all previous ones, and returns its ordinal. */
+    /** Adds a row with its hash; the id must be above all previous ones. Returns its ordinal. */
     public int append(long high, long low, T row, long hash, boolean isOpen) {
-        int ordinal = rows.ordinalCount();
+        hashCells.putNumber(Rows.HASH_COLUMN, hash);
+        int ordinal = append(high, low, row, hashCells, isOpen);
+        hashSum += hash;
+        return ordinal;
+    }
+
+    /** The same for a row with columns. */
+    public int append(long high, long low, T row, Cells cells, boolean isOpen) {
+        int ordinal = ordinalCount;
         if (ordinal > 0 && Rows.compare(lastHigh, lastLow, high, low) >= 0) {
             throw Invariant.broken("an id is not above the last one: high, low", high, low);
         }
         lastHigh = high;
         lastLow = low;
         int place = Page.placeOf(ordinal);
-        OrdinalRun kept = rows.pages();
         if (place == 0) {
-            kept = ordinal == 0 ? kept : settled(kept, Page.pageOf(ordinal - 1));
-            kept = kept.with(Page.pageOf(ordinal));
+            if (ordinal > 0) {
+                settle(Page.pageOf(ordinal - 1));
+            }
+            keptPages = keptPages.with(Page.pageOf(ordinal));
             firstIds = firstIds.with(high, low);
         }
         RowPage<T> page = pages.writable(ordinal);
         putHigh(page, place, high);
         page.low[place] = low;
-        page.put(place, row, hash, isOpen);
-        hashSum += hash;
-        rows = new Rows<>(pages.tree(), ordinal + 1, rows.rowCount() + 1, kept, firstIds);
+        page.put(place, row, cells, isOpen);
+        ordinalCount++;
+        rowCount++;
+        rows = null;
         return ordinal;
     }
 
@@ -73,16 +101,23 @@ public final class RowTable<T> {
         }
     }
 
-    /** Replaces the row at {@code ordinal}; the id stays. */
+    /** Replaces the row at {@code ordinal} and its hash; the id stays. */
     public void replace(int ordinal, T row, long hash, boolean isOpen) {
-        if (!rows.has(ordinal)) {
-            throw Invariant.broken("no row to replace: ordinal, rows", ordinal, rows.ordinalCount());
+        long hashBefore = rows().hashAt(ordinal);
+        hashCells.putNumber(Rows.HASH_COLUMN, hash);
+        replace(ordinal, row, hashCells, isOpen);
+        hashSum += hash - hashBefore;
+    }
+
+    /** The same for a row with columns. */
+    public void replace(int ordinal, T row, Cells cells, boolean isOpen) {
+        if (!rows().has(ordinal)) {
+            throw Invariant.broken("no row to replace: ordinal, rows", ordinal, ordinalCount);
         }
-        hashSum += hash - rows.hashAt(ordinal);
         PageTree<RowPage<T>> before = pages.tree();
-        pages.writable(ordinal).put(Page.placeOf(ordinal), row, hash, isOpen);
+        pages.writable(ordinal).put(Page.placeOf(ordinal), row, cells, isOpen);
         if (pages.tree() != before) {
-            rows = new Rows<>(pages.tree(), rows.ordinalCount(), rows.rowCount(), rows.pages(), firstIds);
+            rows = null;
         }
     }
 
@@ -91,17 +126,18 @@ public final class RowTable<T> {
      * a journal.
      */
     public void remove(int ordinal) {
-        if (!rows.has(ordinal)) {
-            throw Invariant.broken("no row to remove: ordinal, rows", ordinal, rows.ordinalCount());
+        if (!rows().has(ordinal)) {
+            throw Invariant.broken("no row to remove: ordinal, rows", ordinal, ordinalCount);
         }
-        hashSum -= rows.hashAt(ordinal);
+        hashSum -= rows().hashAt(ordinal);
         hasRemoved = true;
         int pageIndex = Page.pageOf(ordinal);
-        pages.writable(ordinal).remove(Page.placeOf(ordinal));
-        // The page that receives the next row must not be packed.
-        boolean isGrowing = pageIndex == Page.pageOf(rows.ordinalCount());
-        OrdinalRun kept = isGrowing ? rows.pages() : settled(rows.pages(), pageIndex);
-        rows = new Rows<>(pages.tree(), rows.ordinalCount(), rows.rowCount() - 1, kept, firstIds);
+        pages.writable(ordinal).remove(Page.placeOf(ordinal), scratch);
+        if (pageIndex != Page.pageOf(ordinalCount)) { // The page that receives the next row must not be packed.
+            settle(pageIndex);
+        }
+        rowCount--;
+        rows = null;
     }
 
     /** Ends the batch and returns the ordinals of the written rows that still exist, ascending, each once. */
@@ -113,27 +149,21 @@ public final class RowTable<T> {
         hasRemoved = false;
         int count = 0;
         for (int ordinal : written) {
-            if (rows.has(ordinal)) {
+            if (rows().has(ordinal)) {
                 written[count++] = ordinal;
             }
         }
         return count == written.length ? written : Arrays.copyOf(written, count);
     }
 
-    /** Packs or drops a page that will not grow any more; returns the remaining pages. */
-    private OrdinalRun settled(OrdinalRun kept, int pageIndex) {
+    /** Packs or drops a page that will not grow any more. */
+    private void settle(int pageIndex) {
         RowPage<T> page = pages.tree().find(pageIndex);
-        if (page == null) {
-            return kept;
-        }
-        if (page.rowCount() == 0) {
+        if (page != null && page.rowCount() == 0) {
             pages.drop(pageIndex);
-            OrdinalRun rest = kept.without(pageIndex);
-            return rest == null ? kept : rest;
+            keptPages = Objects.requireNonNullElse(keptPages.without(pageIndex), keptPages);
+        } else if (page != null && page.isSparse()) {
+            pages.own(pageIndex).pack(scratch);
         }
-        if (page.isSparse()) {
-            pages.own(pageIndex).pack();
-        }
-        return kept;
     }
 }

@@ -8,13 +8,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rows by ordinal, in ascending order of their ids: the order of ordinals is the order of ids, so an id is found by
  * binary search and nothing needs sorting. An id is a pair of numbers (high, low), compared in that order. Ordinals of
- * removed rows are never reused. Immutable once its batch has ended; then any thread may read it.
+ * removed rows are never reused. A row has an object, and columns that a {@link RowCursor} reads. Immutable once its
+ * batch has ended; then any thread may read it.
  *
- * @param <T> type of the rows, which are immutable
+ * @param <T> type of the objects in the rows, which are immutable
  */
 public final class Rows<T> {
     /** No such row. */
     public static final int ABSENT = -1;
+
+    /** The only column of a row that was stored with its hash. */
+    static final int HASH_COLUMN = 0;
 
     private final PageTree<RowPage<T>> tree;
     private final int ordinalCount;
@@ -55,15 +59,21 @@ public final class Rows<T> {
         return tree.page(pages.at(place));
     }
 
+    /** The page that has the place of {@code ordinal}, or null. */
+    @Nullable
+    RowPage<T> pageWith(int ordinal) {
+        return ordinal < 0 || ordinal >= ordinalCount ? null : tree.find(Page.pageOf(ordinal));
+    }
+
     /** Whether there is a row at {@code ordinal}. */
     public boolean has(int ordinal) {
-        RowPage<T> page = ordinal < 0 || ordinal >= ordinalCount ? null : tree.find(Page.pageOf(ordinal));
+        RowPage<T> page = pageWith(ordinal);
         return page != null && page.slotOf(Page.placeOf(ordinal)) >= 0;
     }
 
     /** Whether there is an open row at {@code ordinal}. */
     public boolean isOpen(int ordinal) {
-        RowPage<T> page = ordinal < 0 || ordinal >= ordinalCount ? null : tree.find(Page.pageOf(ordinal));
+        RowPage<T> page = pageWith(ordinal);
         int place = Page.placeOf(ordinal);
         return page != null && (page.open[place >> 6] & (1L << place)) != 0;
     }
@@ -79,16 +89,16 @@ public final class Rows<T> {
 
     /** The row at {@code ordinal}; null if there is none. */
     public @Nullable T orNull(int ordinal) {
-        RowPage<T> page = ordinal < 0 || ordinal >= ordinalCount ? null : tree.find(Page.pageOf(ordinal));
+        RowPage<T> page = pageWith(ordinal);
         int slot = page == null ? -1 : page.slotOf(Page.placeOf(ordinal));
         return page == null || slot < 0 ? null : page.rowIn(slot);
     }
 
     /** Hash that the row at {@code ordinal} was stored with; 0 if there is no row. */
     public long hashAt(int ordinal) {
-        RowPage<T> page = tree.find(Page.pageOf(ordinal));
+        RowPage<T> page = pageWith(ordinal);
         int slot = page == null ? -1 : page.slotOf(Page.placeOf(ordinal));
-        return page == null || slot < 0 ? 0 : page.hashIn(slot);
+        return page == null || slot < 0 ? 0 : page.columnsOf(slot).number(RowPage.placeInChunk(slot), HASH_COLUMN);
     }
 
     /**
@@ -165,9 +175,14 @@ public final class Rows<T> {
 
     /** Visits every open row in order of ids. Skips a page without open rows after four reads. */
     public void forEachOpen(Consumer<T> visitor) {
+        forEachOpenOrdinal(ordinal -> visitor.accept(at(ordinal)));
+    }
+
+    /** The same for their ordinals. */
+    public void forEachOpenOrdinal(IntConsumer visitor) {
         for (int i = 0; i < pages.rowCount(); i++) {
             int firstOrdinal = pages.at(i) << Page.SHIFT;
-            Page.forEachBit(tree.page(pages.at(i)).open, place -> visitor.accept(at(firstOrdinal + place)));
+            Page.forEachBit(tree.page(pages.at(i)).open, place -> visitor.accept(firstOrdinal + place));
         }
     }
 

@@ -133,13 +133,14 @@ public record JobSlot(
     }
 
     /** The versions that live allocations run. They are needed because updates compare specifications. */
-    public Set<JobVersion> runningVersions(Rows<Allocation> table) {
+    public Set<JobVersion> runningVersions(Rows<AllocationShape> table) {
         // Look-up only, never iterated; by identity, because comparing versions means comparing whole jobs.
         Set<JobVersion> running = Collections.newSetFromMap(new IdentityHashMap<>());
         for (int i = 0; i < allocations.rowCount(); i++) {
-            Allocation row = table.at(allocations.at(i));
-            Allocation.Origin origin = row.origin();
-            JobVersion version = row.isTerminal() ? null : version(origin.jobCreateIndex(), origin.jobVersion());
+            AllocationShape shape = table.at(allocations.at(i));
+            Allocation.Origin origin = shape.origin;
+            JobVersion version =
+                    table.isOpen(allocations.at(i)) ? version(origin.jobCreateIndex(), origin.jobVersion()) : null;
             if (version != null) {
                 running.add(version);
             }

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes of one state: rows, columns, and the live allocations of each node. Immutable once its batch has ended. */
 public final class NodeRows implements NodeColumns {
-    static final NodeRows EMPTY = new NodeRows(PageTree.empty(), NameIndex.empty(), new NodeClass[0], 0, 0);
-
     private final PageTree<NodePage> tree;
     private final NameIndex<String> ordinals;
     /** Classes by number; behind {@link #classCount} the writer may have added those of later states. */
@@ -20,39 +18,49 @@ public final class NodeRows implements NodeColumns {
     private final int nodeCount;
     private final NodeChanges changes;
 
-    private NodeRows(
-            PageTree<NodePage> tree,
-            NameIndex<String> ordinals,
-            @Nullable NodeClass[] classes,
-            int classCount,
-            int nodeCount) {
-        this(tree, ordinals, classes, classCount, nodeCount, NodeChanges.UNKNOWN);
+    private final NodeHints hints;
+
+    /** No nodes. */
+    NodeRows(NodeHints hints) {
+        this.hints = hints;
+        changes = NodeChanges.UNKNOWN;
+        tree = PageTree.empty();
+        ordinals = NameIndex.empty();
+        classes = new NodeClass[0];
+        classCount = 0;
+        nodeCount = 0;
     }
 
     private NodeRows(
-            PageTree<NodePage> tree,
-            NameIndex<String> ordinals,
-            @Nullable NodeClass[] classes,
-            int classCount,
-            int nodeCount,
-            NodeChanges changes) {
+            NodeRows from, PageTree<NodePage> tree, NameIndex<String> ordinals, int nodeCount, NodeChanges changes) {
+        hints = from.hints;
+        classes = from.classes;
+        classCount = from.classCount;
         this.changes = changes;
         this.tree = tree;
         this.ordinals = ordinals;
+        this.nodeCount = nodeCount;
+    }
+
+    private NodeRows(NodeRows from, @Nullable NodeClass[] classes, int classCount) {
+        hints = from.hints;
+        changes = NodeChanges.UNKNOWN;
+        tree = from.tree;
+        ordinals = from.ordinals;
+        nodeCount = from.nodeCount;
         this.classes = classes;
         this.classCount = classCount;
-        this.nodeCount = nodeCount;
     }
 
     /** These rows with other pages; {@code newOrdinals} may have one more node. */
     NodeRows with(PageTree<NodePage> newTree, NameIndex<String> newOrdinals) {
         int newCount = newOrdinals == ordinals ? nodeCount : nodeCount + 1;
-        return new NodeRows(newTree, newOrdinals, classes, classCount, newCount);
+        return new NodeRows(this, newTree, newOrdinals, newCount, NodeChanges.UNKNOWN);
     }
 
     /** These rows without the last one, whose node may have moved to another ordinal. */
     NodeRows without(PageTree<NodePage> newTree, NameIndex<String> newOrdinals) {
-        return new NodeRows(newTree, newOrdinals, classes, classCount, nodeCount - 1);
+        return new NodeRows(this, newTree, newOrdinals, nodeCount - 1, NodeChanges.UNKNOWN);
     }
 
     /** These rows with one more class, which gets the next number; only for the newest rows. Amortised O(1). */
@@ -61,12 +69,12 @@ public final class NodeRows implements NodeColumns {
         NodeClass[] capacity =
                 classCount < classes.length ? classes : Arrays.copyOf(classes, Math.max(16, classCount * 2));
         capacity[classCount] = newClass;
-        return new NodeRows(tree, ordinals, capacity, classCount + 1, nodeCount);
+        return new NodeRows(this, capacity, classCount + 1);
     }
 
     /** These rows at the end of their batch. */
     NodeRows with(NodeChanges newChanges) {
-        return new NodeRows(tree, ordinals, classes, classCount, nodeCount, newChanges);
+        return new NodeRows(this, tree, ordinals, nodeCount, newChanges);
     }
 
     /** Number of classes, which are numbered from 0. */
@@ -105,6 +113,11 @@ public final class NodeRows implements NodeColumns {
 
     /** The node with this id, or null. */
     public @Nullable NodeRow node(String nodeId) {
+        int hint = hints.of(nodeId);
+        NodeRow likely = hint >= 0 && hint < nodeCount ? at(hint) : null;
+        if (likely != null && likely.node().id().equals(nodeId)) {
+            return likely;
+        }
         int ordinal = ordinals.get(nodeId);
         return ordinal == NameIndex.ABSENT ? null : at(ordinal);
     }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTable {
     private final PageWriter<NodePage> pages = new PageWriter<>(NodePage::new);
     private final Map<NodeClass, Integer> classNumbers = new HashMap<>(); // look-up only, never iterated
-    private NodeRows rows = NodeRows.EMPTY;
+    private final NodeHints hints = new NodeHints();
+    private NodeRows rows = new NodeRows(hints);
     private NodeChanges changes = NodeChanges.UNKNOWN;
     private long rowWriteCount;
     private long hashSum;
@@ -105,6 +106,9 @@ public final class NodeTable {
         page.put(place, row, nodeClass, hash);
         rowWriteCount++;
         rows = rows.with(pages.tree(), isNew ? rows.ordinals().with(row.node().id(), ordinal) : rows.ordinals());
+        if (isNew) {
+            hints.note(ordinal, rows);
+        }
     }
 
     /**
@@ -136,6 +140,9 @@ public final class NodeTable {
             pages.drop(Page.pageOf(lastOrdinal));
         }
         rows = rows.without(pages.tree(), ordinals);
+        if (ordinal != lastOrdinal) {
+            hints.note(ordinal, rows);
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.steppe.state.table;
 
 import dev.steppe.codec.BasicCodecs;
 import dev.steppe.codec.EnumCodec;
+import dev.steppe.codec.HistoryCodecs;
 import dev.steppe.codec.JobCodecs;
 import dev.steppe.codec.NodeCodecs;
 import dev.steppe.codec.PlacementCodecs;
@@ -15,6 +16,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.state.page.Cells;
 
 /**
  * Computes 64-bit hashes of rows from their fields, equal in every process
@@ -66,8 +68,45 @@ public final class RowHash implements ValueWriter {
         return slot.lastLaunchMs() == 0 ? row.hash : row.var(slot.lastLaunchMs()).hash;
     }
 
+    /** The hash of an allocation before {@code ApplyRule.HASHES_SHAPES}. */
     public static long of(Allocation row) {
         return new RowHash(3).value(PlacementCodecs.ALLOCATION, row).hash;
+    }
+
+    /** Reads every field of the shape but its hash. */
+    static long of(AllocationShape shape) {
+        Allocation.Origin origin = shape.origin;
+        Allocation.Status status = shape.status;
+        RowHash hash = new RowHash(7).value(BasicCodecs.JOB_KEY, shape.job).text(shape.group);
+        hash.var(origin.jobCreateIndex())
+                .var(origin.jobVersion())
+                .var(origin.deploymentId())
+                .flag(origin.canary());
+        hash.text(status.desired().name())
+                .text(status.client().name())
+                .text(status.health().name())
+                .text(status.description());
+        return hash.value(BasicCodecs.RESOURCES, shape.resources)
+                .var(shape.createIndex)
+                .var(shape.createTimeMs)
+                .var(shape.flags)
+                .value(PlacementCodecs.HELD, shape.held)
+                .value(HistoryCodecs.HISTORY, shape.history)
+                .hash;
+    }
+
+    /** The hash of an allocation from its id, its shape and those of its columns that are not empty. */
+    static long of(long term, long sequence, AllocationShape shape, Cells columns) {
+        long hash = mix(mix(shape.hash, term), sequence);
+        for (int left = columns.mask(); left != 0; left &= left - 1) {
+            int cell = Integer.numberOfTrailingZeros(left);
+            hash = mix(hash, (long) cell << Integer.SIZE | Integer.toUnsignedLong(columns.cell(cell)));
+        }
+        for (int column = 0; column < Cells.TEXTS_MAX; column++) {
+            String text = columns.text(column);
+            hash = text == null ? hash : mix(hash, numberOf(text));
+        }
+        return hash;
     }
 
     public static long of(Evaluation row) {
@@ -107,7 +146,11 @@ public final class RowHash implements ValueWriter {
      */
     @Override
     public RowHash text(String text) {
-        return var(((long) text.length() << 32) | (text.hashCode() & 0xFFFF_FFFFL));
+        return var(numberOf(text));
+    }
+
+    private static long numberOf(String text) {
+        return ((long) text.length() << 32) | (text.hashCode() & 0xFFFF_FFFFL);
     }
 
     @Override
@@ -131,10 +174,14 @@ public final class RowHash implements ValueWriter {
 
     @Override
     public RowHash var(long value) {
+        hash = mix(hash, value);
+        return this;
+    }
+
+    private static long mix(long hash, long value) {
         long mixed = (hash ^ value) + GAMMA;
         mixed = (mixed ^ mixed >>> 30) * MIX_1;
         mixed = (mixed ^ mixed >>> 27) * MIX_2;
-        hash = mixed ^ mixed >>> 31;
-        return this;
+        return mixed ^ mixed >>> 31;
     }
 }

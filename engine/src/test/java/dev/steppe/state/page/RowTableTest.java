@@ -91,12 +91,12 @@ final class RowTableTest {
             append(new Row(0, i, "a", false));
         }
         table.endBatch();
-        int ordinal = table.append(0, 1_000, rows.get(0), 1, false);
-        table.replace(ordinal, rows.get(1), 2, false);
+        int ordinal = table.append(0, 1_000, rows.get(0), Long.MAX_VALUE - 1, false);
+        table.replace(ordinal, rows.get(1), Long.MAX_VALUE - 2, false);
         table.endBatch();
         PageCopies ofBitmaps = table.copies();
         assertEquals(new PageCopies(1, 64), ofBitmaps);
-        table.replace(ordinal, rows.get(2), 3, false);
+        table.replace(ordinal, rows.get(2), Long.MAX_VALUE - 3, false);
         table.endBatch();
         assertEquals(new PageCopies(1, 64 + 64 + 32 * 12), table.copies().since(ofBitmaps));
     }

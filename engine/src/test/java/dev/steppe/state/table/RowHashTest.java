@@ -45,6 +45,7 @@ final class RowHashTest {
     @Test
     void countsEveryFieldOfAnAllocation() {
         countsEveryField(Allocation.class, RowHash::of, Set.of());
+        countsEveryField(Allocation.class, AllocationPages::hashAsShape, Set.of());
     }
 
     @Test

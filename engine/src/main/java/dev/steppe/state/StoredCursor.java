@@ -1,0 +1,43 @@
+package dev.steppe.state;
+
+import dev.steppe.state.page.OrdinalRun;
+import dev.steppe.state.page.Rows;
+import dev.steppe.state.table.AllocationRow;
+import dev.steppe.state.table.AllocationShape;
+
+/** A cursor over the stored allocations that a run of ordinals names. */
+final class StoredCursor extends AllocationRow implements AllocationCursor {
+
+    private final OrdinalRun ordinals;
+    private int position = -1;
+
+    StoredCursor(Rows<AllocationShape> rows, OrdinalRun ordinals) {
+        super(rows);
+        this.ordinals = ordinals;
+    }
+
+    @Override
+    public int count() {
+        return ordinals.rowCount();
+    }
+
+    @Override
+    public boolean next() {
+        if (position + 1 >= ordinals.rowCount()) {
+            return false;
+        }
+        moveTo(position + 1);
+        return true;
+    }
+
+    @Override
+    public void moveTo(int newPosition) {
+        position = newPosition;
+        seek(ordinals.at(newPosition));
+    }
+
+    @Override
+    public int position() {
+        return position;
+    }
+}

@@ -1,0 +1,69 @@
+package dev.steppe.state.page;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The columns of one row on their way into or out of a page. A number has two cells of 32 bits, of which the second is
+ * 0 if the number fits an {@code int}; pages do not store cells that are 0. Reused by one thread.
+ */
+public final class Cells {
+    /** Most columns of numbers in a table. */
+    public static final int NUMBERS_MAX = Integer.SIZE / 2;
+
+    /** Most columns of texts in a table. */
+    public static final int TEXTS_MAX = 2;
+
+    private final int[] cells = new int[Integer.SIZE];
+    private final @Nullable String[] texts = new String[TEXTS_MAX];
+    private int mask;
+
+    /** Sets all numbers to 0 and all texts to null. */
+    public void clear() {
+        mask = 0;
+        Arrays.fill(texts, null);
+    }
+
+    public void putNumber(int column, long value) {
+        int low = (int) value;
+        putCell(2 * column, low);
+        putCell(2 * column + 1, (int) ((value - low) >> Integer.SIZE));
+    }
+
+    /** The number that has these two cells. */
+    static long number(int low, int high) {
+        return ((long) high << Integer.SIZE) + low;
+    }
+
+    public void putText(int column, @Nullable String text) {
+        texts[column] = text;
+    }
+
+    public @Nullable String text(int column) {
+        return texts[column];
+    }
+
+    /** One bit for each cell that is not 0. */
+    public int mask() {
+        return mask;
+    }
+
+    /** The cell with bit {@code cell} of the {@link #mask()}. */
+    public int cell(int cell) {
+        return (mask & 1 << cell) == 0 ? 0 : cells[cell];
+    }
+
+    void putCell(int cell, int value) {
+        cells[cell] = value;
+        mask = value == 0 ? mask & ~(1 << cell) : mask | 1 << cell;
+    }
+
+    /** Number of texts up to the last that is not null. */
+    int textCount() {
+        int count = TEXTS_MAX;
+        while (count > 0 && texts[count - 1] == null) {
+            count--;
+        }
+        return count;
+    }
+}

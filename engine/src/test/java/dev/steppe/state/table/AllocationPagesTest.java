@@ -1,0 +1,205 @@
+package dev.steppe.state.table;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.codec.AnyRecords;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.History;
+import dev.steppe.state.page.Rows;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class AllocationPagesTest {
+    private static final long CREATED_MS = 1_000;
+
+    private final Random random = new Random(23);
+    private final AnyRecords any = new AnyRecords(random);
+    private final AllocationPages pages = new AllocationPages();
+
+    private static Allocation placed(int row) {
+        return new Allocation(
+                AllocationId.of(2, 3, row),
+                new Allocation.Slot(JobKey.of("web"), "front", row),
+                "node-" + row,
+                new Allocation.Origin(4, 5, 6),
+                new Resources(7, 8, 9),
+                null,
+                row * 11,
+                Allocation.Status.PENDING,
+                10,
+                10,
+                Held.NONE,
+                History.NONE.toBuilder()
+                        .createTimeMs(CREATED_MS)
+                        .modifyTimeMs(CREATED_MS)
+                        .build());
+    }
+
+    private static Allocation withPorts(Allocation row, Held.Port... ports) {
+        return row.toBuilder()
+                .held(new Held(List.of(ports), List.of(), List.of(), 0))
+                .build();
+    }
+
+    private static Held.Port port(int number, int to, String address) {
+        return new Held.Port("http", number, to, address, false);
+    }
+
+    private static Map<Integer, Allocation> records(Rows<AllocationShape> rows) {
+        Map<Integer, Allocation> records = new TreeMap<>();
+        AllocationRow reader = new AllocationRow(rows);
+        rows.forEachOrdinal(ordinal -> {
+            reader.seek(ordinal);
+            records.put(ordinal, reader.record());
+        });
+        return records;
+    }
+
+    private void storesAndReturns(Allocation record) {
+        Allocation row = record.under(AllocationId.of(2, 3, pages.rows().ordinalCount()));
+        AllocationRow stored = pages.at(pages.append(row, null));
+        assertEquals(row, stored.record());
+        assertEquals(row.isTerminal(), stored.isTerminal());
+        assertEquals(row.isShuttingDown(), stored.isShuttingDown());
+        row.held().ports().forEach(port -> assertTrue(stored.holdsPort(port.number())));
+    }
+
+    /** Each row follows one that differs in a single field, whose shape it must not take for its own. */
+    @Test
+    void returnsEveryFieldOfAnyRecord() {
+        for (int round = 0; round < 40; round++) {
+            Allocation row = any.next(Allocation.class);
+            row = round % 2 == 0 ? row : withPorts(row, port(80, 80, "a"), port(20_000, 8_080, "a"));
+            for (AnyRecords.Change<Allocation> change : any.changes(row)) {
+                storesAndReturns(row);
+                storesAndReturns(change.value());
+                assertNotEquals(
+                        AllocationPages.hashAsShape(row), AllocationPages.hashAsShape(change.value()), change.member());
+            }
+        }
+    }
+
+    @Test
+    void returnsNumbersAtTheBordersOfItsCells() {
+        long[] borders = {
+            0, 1, -1, CREATED_MS, -CREATED_MS, 1L << 31, -(1L << 31), 1L << 32, Long.MAX_VALUE, Long.MIN_VALUE
+        };
+        for (long created : borders) {
+            for (long border : borders) {
+                for (long value : new long[] {border, created + border}) {
+                    History history = History.NONE.toBuilder()
+                            .next(new AllocationId(value, border))
+                            .tasks(new History.Tasks(value, false, value))
+                            .createTimeMs(created)
+                            .modifyTimeMs(value)
+                            .build();
+                    storesAndReturns(placed(0).toBuilder()
+                            .previous(new AllocationId(border, value))
+                            .score((int) value)
+                            .createIndex(created)
+                            .modifyIndex(value)
+                            .history(history)
+                            .build());
+                }
+            }
+        }
+    }
+
+    @Test
+    void returnsPortsThatDoNotFitItsColumns() {
+        Held.Port highest = port(65_535, 0, "a");
+        storesAndReturns(withPorts(placed(0), highest, highest, highest, highest));
+        storesAndReturns(withPorts(placed(0), highest, highest, highest, highest, highest));
+        storesAndReturns(withPorts(placed(0), highest, port(80, 0, "b")));
+        storesAndReturns(withPorts(placed(0), port(65_536, 0, "a")));
+        storesAndReturns(withPorts(placed(0), port(-1, -1, "a")));
+        storesAndReturns(withPorts(placed(0), port(80, -1, "a")));
+        storesAndReturns(withPorts(placed(0), port(0, 0, "")));
+        assertFalse(pages.at(0).holdsPort(80));
+    }
+
+    @Test
+    void sharesOneShapeAmongRunningReplacementsWithPorts() {
+        Allocation.Status running = new Allocation.Status(
+                Allocation.DesiredStatus.RUN, Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY, "");
+        for (int i = 0; i < 100; i++) {
+            Allocation row = withPorts(placed(i), port(20_000 + i, 20_000 + i, "10.0.0." + i)).toBuilder()
+                    .previous(AllocationId.of(1, 1, 7 * i))
+                    .build();
+            int ordinal = pages.append(row, null);
+            History reported = row.history().withTasks(new History.Tasks(0, false, 2_000 + i), 3_000 + i);
+            pages.replace(ordinal, row.with(row.origin(), running, reported, 20 + i));
+            pages.endBatch();
+            assertSame(pages.rows().at(0), pages.rows().at(ordinal));
+        }
+    }
+
+    /** Rows come, change and go at random, so chunks are widened and copied, and pages are packed and dropped. */
+    @Test
+    void keepsEarlierRowsAndTheSumOfHashesWhateverIsWritten() {
+        TreeMap<Integer, Allocation> expected = new TreeMap<>();
+        List<Map.Entry<Rows<AllocationShape>, Map<Integer, Allocation>>> earlier = new ArrayList<>();
+        for (int batch = 0; batch < 120; batch++) {
+            boolean hashesShapes = batch % 40 >= 10;
+            pages.hashShapes(hashesShapes);
+            for (int write = random.nextInt(80); write > 0; write--) {
+                write(expected, batch % 60 >= 30);
+            }
+            pages.endBatch();
+            earlier.add(Map.entry(pages.rows(), new TreeMap<>(expected)));
+            long sum = expected.values().stream()
+                    .mapToLong(row -> hashesShapes ? AllocationPages.hashAsShape(row) : RowHash.of(row))
+                    .sum();
+            assertEquals(sum, pages.hashSum());
+        }
+        earlier.forEach(view -> assertEquals(view.getValue(), records(view.getKey())));
+    }
+
+    private void write(NavigableMap<Integer, Allocation> expected, boolean isShrinking) {
+        int next = pages.rows().ordinalCount();
+        Integer known = expected.ceilingKey(random.nextInt(next + 1));
+        int dice = random.nextInt(10);
+        if (known == null || dice < (isShrinking ? 1 : 7)) {
+            Allocation row = random.nextInt(20) == 0
+                    ? any.next(Allocation.class).under(placed(next).id())
+                    : placed(next);
+            expected.put(pages.append(row, null), row);
+        } else if (dice < (isShrinking ? 3 : 9)) {
+            expected.put(known, any.next(Allocation.class).under(placed(known).id()));
+            pages.replace(known, expected.get(known));
+        } else {
+            pages.remove(known);
+            expected.remove(known);
+        }
+    }
+
+    @Test
+    void storesSiblingsAsTheirRecords() {
+        for (boolean hashesShapes : new boolean[] {false, true}) {
+            AllocationPages fromRecords = new AllocationPages();
+            AllocationPages fromColumns = new AllocationPages();
+            fromRecords.hashShapes(hashesShapes);
+            fromColumns.hashShapes(hashesShapes);
+            IntStream.range(0, 300).forEach(row -> fromRecords.append(placed(row), null));
+            fromColumns.append(placed(0), null);
+            AllocationPages.Siblings siblings = fromColumns.siblingsOf(placed(0));
+            IntStream.range(1, 300).forEach(row -> siblings.append(row, row * 11, "node-" + row));
+            assertEquals(records(fromRecords.rows()), records(fromColumns.rows()));
+            assertEquals(fromRecords.hashSum(), fromColumns.hashSum());
+        }
+    }
+}
