@@ -1,5 +1,6 @@
 package dev.steppe.applier;
 
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -56,23 +57,22 @@ final class AcceptedPlan {
         for (Plan.Eviction eviction : remainder.evictions()) {
             end(base, eviction.id(), endings);
         }
-        return new InFlightPlan(
-                ticket, sequence, remainder, verdict.refusals(), endings, placements(sequence, plan, verdict));
-    }
-
-    private static List<PlacedAllocation> placements(long sequence, Plan plan, PlanVerdict verdict) {
-        List<PlacedAllocation> placements = new ArrayList<>(plan.places().size());
+        int[] nodeOrdinals = new int[remainder.places().size()];
+        Resources[] amounts = new Resources[nodeOrdinals.length];
+        int acceptedCount = 0;
         for (int row = 0; row < plan.places().size(); row++) {
             if (verdict.holdsPlace(row)) {
-                placements.add(new PlacedAllocation(
-                        verdict.nodeOf(row).ordinal(),
-                        verdict.amountOf(row),
-                        plan,
-                        plan.places().get(row),
-                        sequence << 20 | placements.size()));
+                nodeOrdinals[acceptedCount] = verdict.nodeOf(row).ordinal();
+                amounts[acceptedCount++] = verdict.amountOf(row);
             }
         }
-        return placements;
+        return new InFlightPlan(
+                ticket,
+                sequence,
+                remainder,
+                verdict.refusals(),
+                endings,
+                new InFlightPlan.Placed(nodeOrdinals, amounts));
     }
 
     private static void end(StateView base, AllocationId id, List<StoppedAllocation> endings) {

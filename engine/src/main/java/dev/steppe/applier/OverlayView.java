@@ -14,8 +14,10 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.VerifyView;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -33,7 +35,10 @@ final class OverlayView implements VerifyView {
     private final Map<JobKey, Integer> jobs = new HashMap<>(); // only for lookup, never iterated
     private final Map<AllocationId, Allocation> ended = new HashMap<>(); // only for lookup, never iterated
     private final Map<InFlightPlan, Usage> quotaTaken = new LinkedHashMap<>(); // by plans of namespaces with a quota
+    private final ArrayDeque<InFlightPlan> unlinked = new ArrayDeque<>(); // not in lastPlaced yet, the oldest first
     private @Nullable PlacedAllocation[] lastPlaced = new PlacedAllocation[0]; // by node
+    private int[] placedCounts = new int[0];
+    private int[] endedCounts = new int[0];
     private int[] freedCpuMhz = new int[0];
     private int[] freedMemoryMb = new int[0];
     private int[] freedDiskMb = new int[0];
@@ -88,7 +93,10 @@ final class OverlayView implements VerifyView {
         jobs.clear();
         ended.clear();
         quotaTaken.clear();
+        unlinked.clear();
         Arrays.fill(lastPlaced, null);
+        Arrays.fill(placedCounts, 0);
+        Arrays.fill(endedCounts, 0);
         Arrays.fill(freedCpuMhz, 0);
         Arrays.fill(freedMemoryMb, 0);
         Arrays.fill(freedDiskMb, 0);
@@ -102,23 +110,46 @@ final class OverlayView implements VerifyView {
         }
         for (StoppedAllocation stoppedAllocation : plan.endings()) {
             free(stoppedAllocation.nodeOrdinal(), stoppedAllocation.row().resources(), sign);
+            endedCounts[stoppedAllocation.nodeOrdinal()] += sign;
             if (sign > 0) {
                 ended.put(stoppedAllocation.row().id(), stoppedAllocation.row());
             } else {
                 ended.remove(stoppedAllocation.row().id());
             }
         }
-        for (PlacedAllocation placedAllocation : plan.placements()) {
-            int ordinal = placedAllocation.nodeOrdinal();
-            free(ordinal, placedAllocation.amount(), -sign);
-            PlacedAllocation last = lastPlaced[ordinal];
-            if (sign > 0) {
-                placedAllocation.linkBehind(last);
-                lastPlaced[ordinal] = placedAllocation;
-            } else {
-                lastPlaced[ordinal] = placedAllocation.unlink(last);
+        for (int row = 0; row < plan.placeCount(); row++) {
+            free(plan.nodeOrdinal(row), plan.amount(row), -sign);
+            placedCounts[plan.nodeOrdinal(row)] += sign;
+        }
+        if (sign > 0) {
+            unlinked.add(plan);
+        } else if (!unlinked.remove(plan)) {
+            for (PlacedAllocation placed : plan.placements()) {
+                lastPlaced[placed.nodeOrdinal()] = placed.unlink(lastPlaced[placed.nodeOrdinal()]);
             }
         }
+    }
+
+    private boolean hasPlacementsOn(int nodeOrdinal) {
+        return nodeOrdinal < placedCounts.length && placedCounts[nodeOrdinal] > 0;
+    }
+
+    private boolean hasEndingsOn(int nodeOrdinal) {
+        return nodeOrdinal < endedCounts.length && endedCounts[nodeOrdinal] > 0;
+    }
+
+    /** The last placement on the node, or null. Most plans need only amounts, and never pay for the links. */
+    private @Nullable PlacedAllocation lastPlacedOn(int nodeOrdinal) {
+        if (!hasPlacementsOn(nodeOrdinal)) {
+            return null;
+        }
+        for (InFlightPlan plan = unlinked.poll(); plan != null; plan = unlinked.poll()) {
+            for (PlacedAllocation placed : plan.placements()) {
+                placed.linkBehind(lastPlaced[placed.nodeOrdinal()]);
+                lastPlaced[placed.nodeOrdinal()] = placed;
+            }
+        }
+        return lastPlaced[nodeOrdinal];
     }
 
     /** Adds {@code sign} times {@code amount} to the free capacity of the node. */
@@ -129,6 +160,8 @@ final class OverlayView implements VerifyView {
             freedMemoryMb = Arrays.copyOf(freedMemoryMb, capacity);
             freedDiskMb = Arrays.copyOf(freedDiskMb, capacity);
             lastPlaced = Arrays.copyOf(lastPlaced, capacity);
+            placedCounts = Arrays.copyOf(placedCounts, capacity);
+            endedCounts = Arrays.copyOf(endedCounts, capacity);
         }
         freedCpuMhz[ordinal] += sign * amount.cpuMhz();
         freedMemoryMb[ordinal] += sign * amount.memoryMb();
@@ -197,6 +230,23 @@ final class OverlayView implements VerifyView {
     }
 
     @Override
+    public int allocationCountOf(JobKey key) {
+        return base.allocationCountOf(key);
+    }
+
+    @Override
+    public AllocationCursor cursorOfJob(JobKey key) {
+        return base.cursorOfJob(key);
+    }
+
+    @Override
+    public AllocationCursor liveCursorOn(int nodeOrdinal) {
+        return hasPlacementsOn(nodeOrdinal) || hasEndingsOn(nodeOrdinal)
+                ? AllocationCursor.of(liveAllocationsOn(nodeOrdinal))
+                : base.liveCursorOn(nodeOrdinal);
+    }
+
+    @Override
     public List<Allocation> liveAllocationsOn(int nodeOrdinal) {
         List<Allocation> live = new ArrayList<>();
         for (Allocation row : base.liveAllocationsOn(nodeOrdinal)) {
@@ -205,8 +255,7 @@ final class OverlayView implements VerifyView {
             }
         }
         int placedFrom = live.size();
-        PlacedAllocation placed = nodeOrdinal < lastPlaced.length ? lastPlaced[nodeOrdinal] : null;
-        for (; placed != null; placed = placed.before()) {
+        for (PlacedAllocation placed = lastPlacedOn(nodeOrdinal); placed != null; placed = placed.before()) {
             live.add(placedFrom, placed.row());
         }
         return live;
@@ -215,7 +264,7 @@ final class OverlayView implements VerifyView {
     @Override
     public List<Allocation> shuttingDownOn(int nodeOrdinal) {
         List<Allocation> known = base.shuttingDownOn(nodeOrdinal);
-        if (ended.isEmpty() || !follows(ApplyRule.HELD_UNTIL_ENDED)) {
+        if (!hasEndingsOn(nodeOrdinal) || !follows(ApplyRule.HELD_UNTIL_ENDED)) {
             return known;
         }
         List<Allocation> shuttingDown = new ArrayList<>(known);

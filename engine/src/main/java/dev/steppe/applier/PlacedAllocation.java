@@ -1,11 +1,9 @@
 package dev.steppe.applier;
 
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.model.placement.Usage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,48 +11,31 @@ import org.jspecify.annotations.Nullable;
  * the order of placing. Owned by the applier.
  */
 final class PlacedAllocation {
-    private final int nodeOrdinal;
-    private final Resources amount;
-    private final Plan plan;
-    private final Plan.Place place;
-    private final long idSequence;
+    private final InFlightPlan owner;
+    private final int row;
     private @Nullable PlacedAllocation before;
     private @Nullable PlacedAllocation after;
 
-    /**
-     * An allocation that is not linked yet.
-     *
-     * @param amount the resources that it uses
-     * @param idSequence above those of all earlier ones
-     */
-    PlacedAllocation(int nodeOrdinal, Resources amount, Plan plan, Plan.Place place, long idSequence) {
-        this.nodeOrdinal = nodeOrdinal;
-        this.amount = amount;
-        this.plan = plan;
-        this.place = place;
-        this.idSequence = idSequence;
+    /** The allocation of a row of the plan's places, which is not linked yet. */
+    PlacedAllocation(InFlightPlan owner, int row) {
+        this.owner = owner;
+        this.row = row;
     }
 
     int nodeOrdinal() {
-        return nodeOrdinal;
-    }
-
-    Resources amount() {
-        return amount;
-    }
-
-    Usage usage() {
-        return Usage.of(amount, place.held());
+        return owner.nodeOrdinal(row);
     }
 
     /** The allocation, under an id above all existing ones. Created on demand, as it is rarely needed. */
     Allocation row() {
+        Plan plan = owner.plan();
+        Plan.Place place = plan.places().get(row);
         return new Allocation(
-                new AllocationId(Long.MAX_VALUE, idSequence),
+                AllocationId.of(Long.MAX_VALUE, owner.sequence(), row),
                 new Allocation.Slot(plan.job(), place.group(), place.ordinal()),
                 place.nodeId(),
                 new Allocation.Origin(plan.basis().jobCreateIndex(), place.jobVersion(), 0, place.canary()),
-                amount,
+                owner.amount(row),
                 place.previous(),
                 place.score(),
                 Allocation.Status.PENDING,

@@ -16,6 +16,9 @@ interface DistinctRule {
     /** Adds {@code by} (1 or -1) to the number of live allocations on the node. */
     void count(NodeRow node, int by);
 
+    /** Forgets all allocations. */
+    void clear();
+
     /** Whether the node can take another allocation. Allocates nothing. */
     boolean admits(NodeRow node);
 
@@ -32,6 +35,11 @@ interface DistinctRule {
                 counts = Arrays.copyOf(counts, Math.max(64, (node.ordinal() + 1) * 2));
             }
             counts[node.ordinal()] += by;
+        }
+
+        @Override
+        public void clear() {
+            Arrays.fill(counts, 0);
         }
 
         @Override
@@ -78,6 +86,11 @@ interface DistinctRule {
             if (value != null) {
                 counts.computeIfAbsent(value, unused -> new int[1])[0] += by;
             }
+        }
+
+        @Override
+        public void clear() {
+            counts.clear();
         }
 
         @Override

@@ -6,7 +6,9 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.proposal.LiveVisitor;
 import dev.steppe.state.proposal.ProposedRows;
+import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@code distinct_hosts} and {@code distinct_property} constraints of a job and one of its groups. Not thread-safe.
  */
-final class DistinctRules {
+final class DistinctRules implements LiveVisitor {
     private final Job job;
     private final String group;
     /** Rules for all allocations of the job; hosts come before properties. */
@@ -23,7 +25,7 @@ final class DistinctRules {
     private final List<DistinctRule> ofGroup = new ArrayList<>();
     private final List<DistinctRule> inOrder = new ArrayList<>();
 
-    private List<Allocation> counted = List.of();
+    private ProposedState.@Nullable Tracker tracker;
     private @Nullable ProposedRows proposal;
     private boolean isCounted;
 
@@ -79,8 +81,9 @@ final class DistinctRules {
      */
     void change(Allocation allocation, int by) {
         ProposedRows now = proposal;
-        if (isCounted && now != null) {
-            count(now, allocation, by);
+        NodeRow node = isCounted && now != null ? now.view().node(allocation.nodeId()) : null;
+        if (node != null) {
+            visit(allocation.slot().group(), allocation.origin(), node, by);
         }
     }
 
@@ -122,34 +125,24 @@ final class DistinctRules {
         return null;
     }
 
-    /** Counts only the differences: from one call to the next the plan changes by a few rows. */
-    @SuppressWarnings("ReferenceEquality") // Unchanged rows are the same objects.
+    /** Counts only the differences, if the plan reports them: from one call to the next it changes by a few rows. */
     private void count(ProposedRows now) {
-        List<Allocation> live = now.liveOf(job.key());
-        int from = 0;
-        int countedTo = counted.size();
-        int liveTo = live.size();
-        while (from < countedTo && from < liveTo && counted.get(from) == live.get(from)) {
-            from++;
+        ProposedState.Tracker changes = tracker;
+        if (changes != null && changes.follows(now)) {
+            changes.visitChanges(this);
+        } else {
+            inOrder.forEach(DistinctRule::clear);
+            now.visitLive(job.key(), this);
+            tracker = now instanceof ProposedState state ? state.track(job.key()) : null;
         }
-        while (countedTo > from && liveTo > from && counted.get(countedTo - 1) == live.get(liveTo - 1)) {
-            countedTo--;
-            liveTo--;
-        }
-        counted.subList(from, countedTo).forEach(allocation -> count(now, allocation, -1));
-        live.subList(from, liveTo).forEach(allocation -> count(now, allocation, 1));
-        counted = live;
         isCounted = true;
     }
 
-    private void count(ProposedRows now, Allocation allocation, int by) {
-        NodeRow node = now.view().node(allocation.nodeId());
-        if (node == null) {
-            return;
-        }
-        ofJob.forEach(rule -> rule.count(node, by));
-        if (allocation.slot().group().equals(group)) {
-            ofGroup.forEach(rule -> rule.count(node, by));
+    @Override
+    public void visit(String itsGroup, Allocation.Origin origin, NodeRow node, int change) {
+        ofJob.forEach(rule -> rule.count(node, change));
+        if (itsGroup.equals(group)) {
+            ofGroup.forEach(rule -> rule.count(node, change));
         }
     }
 }

@@ -29,6 +29,7 @@ public final class FeasibilityMemo {
     private final Function<VerifyView, Collection<Volume>> volumes;
     private final List<FeasibilityCheck> checks;
     private @Nullable ConditionParser conditionParser;
+    private @Nullable PlacementConstraints noConstraints; // shared by all groups that have none
 
     /**
      * Equal for groups that can run on the same nodes, volumes and distinct constraints aside. {@code owner} is empty
@@ -61,12 +62,20 @@ public final class FeasibilityMemo {
 
     /** Feasibility of the nodes of {@code view} for {@code group} of {@code job}. */
     public GroupFeasibility of(Job job, TaskGroup group, StateView view) {
-        PlacementConstraints placementConstraints = new PlacementConstraints(job, group, volumes);
-        if (!placementConstraints.isEmpty()) {
-            placementConstraints.use(new ProposedState(view), 0);
+        FamilyVerdictCache verdicts = verdictsOf(job, group, ConditionParser.in(view::follows));
+        return new GroupFeasibility(view, families, verdicts, constraintsOf(job, group, view));
+    }
+
+    private PlacementConstraints constraintsOf(Job job, TaskGroup group, StateView view) {
+        if (PlacementConstraints.matter(job, group)) {
+            PlacementConstraints own = new PlacementConstraints(job, group, volumes);
+            own.use(new ProposedState(view), 0);
+            return own;
         }
-        return new GroupFeasibility(
-                view, families, verdictsOf(job, group, ConditionParser.in(view::follows)), placementConstraints);
+        if (noConstraints == null) {
+            noConstraints = new PlacementConstraints(job, group, volumes);
+        }
+        return noConstraints;
     }
 
     /** What decides which nodes can run {@code group} of {@code job}. */

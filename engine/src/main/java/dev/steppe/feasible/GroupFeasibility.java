@@ -42,7 +42,9 @@ public final class GroupFeasibility {
      * @param proposal based on the same view
      */
     public void use(ProposedState proposal, int ordinal) {
-        placementConstraints.use(proposal, ordinal);
+        if (!placementConstraints.isEmpty()) {
+            placementConstraints.use(proposal, ordinal);
+        }
     }
 
     /**

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class NodeFamilies {
     private final Map<Traits, Integer> numbers = new HashMap<>(); // look-up only, never iterated
     private @Nullable Node[] seen = new Node[0];
-    private int[] familyOf = new int[0];
-    private int[] fleetOf = new int[0]; // by node ordinal: the number of the newest fleet in which it was checked
+    // By node ordinal, in turn: its family, and the number of the newest fleet in which it was checked.
+    private int[] checked = new int[0];
     private long nodeHash;
     private int fleet;
 
@@ -46,13 +46,13 @@ final class NodeFamilies {
 
     /** The family of the node at {@code ordinal} if it is known for this fleet, else -1. Does not read the node. */
     int known(int ordinal, int ofFleet) {
-        return ordinal < seen.length && fleetOf[ordinal] == ofFleet ? familyOf[ordinal] : -1;
+        return 2 * ordinal < checked.length && checked[2 * ordinal + 1] == ofFleet ? checked[2 * ordinal] : -1;
     }
 
     /** Like {@link #of(int, int, Node)}, and remembers that the result is valid for this fleet. */
     int of(int ordinal, int nodeClass, Node node, int ofFleet) {
         int family = of(ordinal, nodeClass, node);
-        fleetOf[ordinal] = ofFleet;
+        checked[2 * ordinal + 1] = ofFleet;
         return family;
     }
 
@@ -63,18 +63,17 @@ final class NodeFamilies {
     @SuppressWarnings("ReferenceEquality") // A new registration of a node is a different object.
     int of(int ordinal, int nodeClass, Node node) {
         if (ordinal < seen.length && seen[ordinal] == node) {
-            return familyOf[ordinal];
+            return checked[2 * ordinal];
         }
         if (ordinal >= seen.length) {
             int length = Math.max(64, (ordinal + 1) * 2);
             seen = Arrays.copyOf(seen, length);
-            familyOf = Arrays.copyOf(familyOf, length);
-            fleetOf = Arrays.copyOf(fleetOf, length);
+            checked = Arrays.copyOf(checked, 2 * length);
         }
         int next = numbers.size();
         int family = numbers.computeIfAbsent(traitsOf(nodeClass, node), unused -> next);
         seen[ordinal] = node;
-        familyOf[ordinal] = family;
+        checked[2 * ordinal] = family;
         return family;
     }
 

@@ -20,12 +20,12 @@ final class BlockedReasons {
      * placed.
      */
     static Blockage of(PlanDraft draft, StateView view) {
-        if (draft.failedTerms().isEmpty()) {
+        SortedMap<String, GroupContext> failed = draft.failedTerms();
+        if (failed.isEmpty()) {
             return Blockage.NONE;
         }
-        List<GroupFeasibility> groups = draft.failedTerms().values().stream()
-                .map(GroupContext::feasibility)
-                .toList();
+        List<GroupFeasibility> groups =
+                failed.values().stream().map(GroupContext::feasibility).toList();
         return new Blockage(
                 ClassVerdicts.of(groups, view::className),
                 groups.stream().anyMatch(GroupFeasibility::escapes),
@@ -34,7 +34,7 @@ final class BlockedReasons {
                         .distinct()
                         .sorted()
                         .toList(),
-                draft.needsLessThanRequested() ? Resources.NONE : least(draft.failedTerms()));
+                draft.needsLessThanRequested() ? Resources.NONE : least(failed));
     }
 
     /** The minimum of free resources that could help any of the groups; nothing if a group may preempt. */

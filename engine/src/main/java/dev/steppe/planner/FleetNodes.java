@@ -32,7 +32,7 @@ final class FleetNodes implements SystemNodes {
         // Candidates depend only on the job, so any group will do.
         groupContext = job == null || groups.isEmpty()
                 ? null
-                : source.of(job, groups.get(0).name());
+                : source.terms(job, groups.get(0).name());
         if (groupContext != null) {
             groupContext.feasibility().use(proposal, 0);
         }

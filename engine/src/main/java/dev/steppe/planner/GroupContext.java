@@ -6,7 +6,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.rank.NodeFilter;
 import dev.steppe.rank.Wish;
-import dev.steppe.reconcile.ReconcileResult.Placement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,11 +46,11 @@ record GroupContext(
         return claims == null ? null : claims.refusal(ordinal, group);
     }
 
-    /** Whether {@code wanted} belongs to this group and version. */
-    boolean areOf(Placement wanted) {
-        return version.version() == wanted.version().version()
-                && version.indexes().createIndex() == wanted.version().indexes().createIndex()
-                && group.name().equals(wanted.group());
+    /** Whether these are the terms of this group and version. */
+    boolean areOf(JobVersion other, String groupName) {
+        return version.version() == other.version()
+                && version.indexes().createIndex() == other.indexes().createIndex()
+                && group.name().equals(groupName);
     }
 
     /** The request for one allocation. */

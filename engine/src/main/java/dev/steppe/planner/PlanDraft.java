@@ -2,12 +2,12 @@ package dev.steppe.planner;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.GroupFailure;
-import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.QuotaShortage;
@@ -17,12 +17,12 @@ import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
 import dev.steppe.reconcile.ReconcileResult.Placement;
+import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,60 +33,59 @@ import org.jspecify.annotations.Nullable;
  * planner's search.
  */
 final class PlanDraft {
+    /** Columns begin no longer than this: an all-at-once plan has no limit, and may fail early. */
+    private static final int EXPECTED_MAX = 4_096;
+
     private final ProposedState proposal;
     private final PlacementSearch search;
-    private final TermsSource terms;
+    private final TermsSource source;
     private final PlanLimits limits;
     private final boolean isGuess;
-    private final List<Plan.Place> places = new ArrayList<>();
     private final List<Plan.Stop> stops = new ArrayList<>();
     private final List<Plan.Mark> marks = new ArrayList<>();
     private final List<Plan.Eviction> evictions = new ArrayList<>();
-    private final SortedMap<String, Integer> unplaced = new TreeMap<>();
-    private final SortedMap<String, Integer> dropped = new TreeMap<>();
-    private final SortedMap<String, Integer> preemptions = new TreeMap<>();
-    private final SortedMap<String, FleetVerdicts> failures = new TreeMap<>();
-    private final SortedMap<String, GroupContext> failedTerms = new TreeMap<>();
-    private final SortedMap<String, QuotaShortage> quotaShortages = new TreeMap<>();
-    private final SortedMap<String, Integer> expected = new TreeMap<>();
-    /** By group; never iterated. */
-    private final Map<String, Set<Long>> failedVersions = new HashMap<>();
-
-    private Allocation.@Nullable Origin lastOrigin; // equal origins in a plan share one object
+    private final SortedMap<String, GroupTally> tallies = new TreeMap<>(); // by group; empty for most plans
+    private @Nullable PlanPlacements placements; // null while there are none
+    private PlanPlacements.@Nullable Kind lastKind;
+    private @Nullable GroupContext lastTerms;
+    private long planVersion;
+    private int expectedCount;
     private String fullNodeId = "";
     private boolean hasMore;
+    private boolean hasUnplaced;
     private long sizeBytes;
     private String lastGroup = "";
-    private long planVersion = -1;
     private boolean needsLessThanRequested;
-    private @Nullable GroupContext lastPlacementTerms;
 
     /** Provides the placement terms of a planner. */
     @FunctionalInterface
     interface TermsSource {
         /** The terms of a group in this version. */
-        GroupContext of(JobVersion version, String group);
+        GroupContext terms(JobVersion version, String group);
     }
 
     /**
      * {@code isGuess}: plans are in flight that may be refused, so an allocation that finds no node now may find one
      * later.
      */
-    PlanDraft(ProposedState proposal, PlacementSearch search, TermsSource terms, PlanLimits limits, boolean isGuess) {
+    PlanDraft(ProposedState proposal, PlacementSearch search, TermsSource source, PlanLimits limits, boolean isGuess) {
         this.proposal = proposal;
         this.search = search;
-        this.terms = terms;
+        this.source = source;
         this.limits = limits;
         this.isGuess = isGuess;
     }
 
     /** Adds the stops, which must come first, and frees their resources and their part of the quota. */
     void stop(List<Plan.Stop> wanted, @Nullable QuotaBudget quota) {
-        for (Plan.Stop stop : fitting(wanted, limits.rowsMax())) {
+        List<Plan.Stop> fitting = fitting(wanted, limits.rowsMax());
+        for (int i = 0; i < fitting.size(); i++) {
+            Plan.Stop stop = fitting.get(i);
             stops.add(stop);
-            free(stop.id());
+            Allocation stopped = existing(stop.id());
+            free(stopped);
             if (quota != null) {
-                quota.release(usageOf(stop));
+                quota.release(usageOf(stopped));
             }
         }
     }
@@ -107,7 +106,7 @@ final class PlanDraft {
         int count = (int) Math.max(0, Math.min(Math.min(wanted.size(), countMax), roomFor));
         hasMore |= count < wanted.size();
         sizeBytes += (long) PlanSize.ROW_BYTES * count;
-        return wanted.subList(0, count);
+        return count == wanted.size() ? wanted : wanted.subList(0, count);
     }
 
     /**
@@ -118,72 +117,88 @@ final class PlanDraft {
         return sizeBytes;
     }
 
-    /** Places the wanted allocations in at most {@code rowsLeft} rows; none if the stops did not fit into the plan. */
-    void place(List<Placement> wanted, int rowsLeft) {
+    /**
+     * Places the wanted allocations in at most {@code rowsLeft} rows; none if the stops did not fit into the plan.
+     *
+     * @param version that of the plan
+     */
+    void place(List<Placement> wanted, long version, int rowsLeft) {
         int left = hasMore ? 0 : rowsLeft;
-        for (Placement placement : wanted) {
+        long wantedCount = 0;
+        for (int i = 0; i < wanted.size(); i++) {
+            wantedCount += wanted.get(i).count();
+        }
+        planVersion = version;
+        expectedCount = (int) Math.max(0, Math.min(wantedCount, Math.min(left, EXPECTED_MAX)));
+        for (int i = 0; i < wanted.size(); i++) {
+            Placement placement = wanted.get(i);
             int rows = placement.stop() == null ? 1 : 2;
-            if (rows > left) {
-                hasMore = true;
-                return;
-            }
-            left -= place(placement) ? rows : 0;
-            if (hasMore || !isSure()) {
-                return;
+            for (int number = 0; number < placement.count(); number++) {
+                if (rows > left) {
+                    hasMore = true;
+                    return;
+                }
+                if (isHopeless(placement)) {
+                    countUnplaced(placement, placement.count() - number);
+                    break;
+                }
+                left -= place(placement, placement.ordinal() + number) ? rows : 0;
+                if (hasMore || !isSure()) {
+                    return;
+                }
             }
         }
     }
 
-    private boolean place(Placement wanted) {
-        boolean isAnywhere = wanted.onlyNodeId().isEmpty();
-        if (isAnywhere && failures.containsKey(wanted.group()) && !isOtherVersion(wanted) && !releasesQuota(wanted)) {
-            // If one allocation finds no node, its siblings of the same version are not tried.
-            countUnplaced(wanted);
+    /**
+     * If one allocation finds no node, its siblings of the same version are not tried. Other versions may need less, or
+     * other nodes, and a replacement may fit into a quota that has no room for its siblings.
+     */
+    private boolean isHopeless(Placement wanted) {
+        GroupTally tally = tallies.get(wanted.group());
+        if (tally == null || tally.failure == null || !wanted.onlyNodeId().isEmpty()) {
             return false;
         }
+        boolean isOtherVersion = !tally.failedVersions.isEmpty()
+                && !tally.failedVersions.contains(wanted.version().version());
+        return !isOtherVersion && (wanted.stop() == null || tally.quotaShortage == null);
+    }
+
+    private boolean place(Placement wanted, int ordinal) {
         GroupContext now = termsOf(wanted);
         Plan.Stop stop = wanted.stop();
-        Allocation freed = stop == null ? null : free(stop.id());
-        now.feasibility().use(proposal, wanted.ordinal());
+        Allocation stopped = stop == null ? null : existing(stop.id());
+        Allocation freed = stopped != null && free(stopped) ? stopped : null;
+        now.feasibility().use(proposal, ordinal);
         ClaimFilter claims = now.claims();
         if (claims != null) {
             boolean isNoLarger =
                     freed != null && freed.resources().covers(now.group().resources());
             claims.replace(freed != null && isNoLarger ? proposal.view().node(freed.nodeId()) : null);
         }
-        Wish request = now.request(wanted.ordinal(), where(wanted, now), false, wanted.canary());
+        Wish request = now.request(ordinal, where(wanted, stopped, now), false, wanted.canary());
         QuotaFilter quota = now.quota();
-        PlacementChoice placementChoice =
-                quota == null ? choose(request, now) : chooseWithin(quota, wanted, request, now);
-        if (placementChoice == null) {
+        PlacementChoice choice = quota == null ? choose(request, now) : chooseWithin(quota, stopped, request, now);
+        if (choice == null) {
             fail(wanted, now, request);
-            if (freed != null) {
-                search.keep(freed);
+        } else if (reserveBytes(wanted, choice)) {
+            take(wanted, ordinal, choice);
+            if (claims != null) {
+                claims.placed(choice.nodeOrdinal());
             }
-            return false;
+            return true;
         }
-        long placeBytes = sizeOf(wanted, placementChoice);
-        if (sizeBytes > 0 && sizeBytes + placeBytes > limits.bytesMax()) {
-            hasMore = true;
-            if (freed != null) {
-                search.keep(freed);
-            }
-            return false;
+        if (freed != null) {
+            search.keep(freed);
         }
-        sizeBytes += placeBytes;
-        lastGroup = wanted.group();
-        take(wanted, placementChoice);
-        if (claims != null) {
-            claims.placed(placementChoice.node().ordinal());
-        }
-        return true;
+        return false;
     }
 
     /** Chooses a node and charges the quota, or notes the limit that is in the way. */
     private @Nullable PlacementChoice chooseWithin(
-            QuotaFilter quota, Placement wanted, Wish request, GroupContext now) {
+            QuotaFilter quota, @Nullable Allocation stopped, Wish request, GroupContext now) {
         QuotaBudget budget = quota.budget();
-        Usage released = usageOf(wanted.stop());
+        Usage released = usageOf(stopped);
         budget.release(released);
         QuotaShortage shortage = quota.shortage();
         if (shortage == null) {
@@ -196,8 +211,8 @@ final class PlanDraft {
             }
         }
         budget.take(released);
-        if (shortage != null) {
-            quotaShortages.putIfAbsent(wanted.group(), shortage);
+        if (shortage != null && !lacksQuota(now.group().name())) {
+            tallyOf(now.group().name()).quotaShortage = shortage;
         }
         return null;
     }
@@ -216,18 +231,13 @@ final class PlanDraft {
         return choose(request, now.withoutQuota());
     }
 
-    /** Whether the allocation replaces another, and may so fit into a quota that has no room for its siblings. */
-    private boolean releasesQuota(Placement wanted) {
-        return wanted.stop() != null && lacksQuota(wanted.group());
-    }
-
     /** Whether an allocation of the group exceeded the quota. */
     boolean lacksQuota(String group) {
-        return quotaShortages.containsKey(group);
+        GroupTally tally = tallies.get(group);
+        return tally != null && tally.quotaShortage != null;
     }
 
-    private Usage usageOf(Plan.@Nullable Stop stop) {
-        Allocation stopped = stop == null ? null : proposal.view().allocation(stop.id());
+    private static Usage usageOf(@Nullable Allocation stopped) {
         return stopped == null || stopped.isTerminal() ? Usage.NONE : Usage.of(stopped);
     }
 
@@ -249,28 +259,21 @@ final class PlanDraft {
         return placementChoice;
     }
 
-    private long sizeOf(Placement wanted, PlacementChoice placementChoice) {
-        int rowCount = placementChoice.victims().size() + (wanted.stop() == null ? 0 : 1);
-        boolean isException = wanted.previous() != null || wanted.version().version() != planVersion(wanted);
-        return search.nodeIdBytes(placementChoice.node().ordinal())
-                + PlanSize.ofPlace(placementChoice.held(), isException)
+    /** Returns false if the placement is left to the next plan, because this one would become too long. */
+    private boolean reserveBytes(Placement wanted, PlacementChoice choice) {
+        int rowCount = choice.victims().size() + (wanted.stop() == null ? 0 : 1);
+        boolean isException = wanted.previous() != null || wanted.version().version() != planVersion;
+        long placeBytes = search.nodeIdBytes(choice.nodeOrdinal())
+                + PlanSize.ofPlace(choice.held(), isException)
                 + (long) PlanSize.ROW_BYTES * rowCount
                 + (wanted.group().equals(lastGroup) ? 0 : PlanSize.ofGroup(wanted.group()));
-    }
-
-    /** The job's current version, which is that of the plan. */
-    private long planVersion(Placement wanted) {
-        if (planVersion < 0) {
-            JobVersion current = proposal.view().job(wanted.version().key());
-            planVersion = current == null ? wanted.version().version() : current.version();
+        if (sizeBytes > 0 && sizeBytes + placeBytes > limits.bytesMax()) {
+            hasMore = true;
+            return false;
         }
-        return planVersion;
-    }
-
-    /** Whether so far only other versions of the group found no node; they may need more, or other nodes. */
-    private boolean isOtherVersion(Placement wanted) {
-        Set<Long> versions = failedVersions.get(wanted.group());
-        return versions != null && !versions.contains(wanted.version().version());
+        sizeBytes += placeBytes;
+        lastGroup = wanted.group();
+        return true;
     }
 
     /**
@@ -279,37 +282,41 @@ final class PlanDraft {
      */
     void expectFailure(GroupContext now, int count) {
         now.feasibility().use(proposal, 0);
-        Wish request = now.request(0, Wish.Where.ANYWHERE, false);
-        failures.put(now.group().name(), FleetVerdicts.of(proposal.view(), now, request, search));
-        failedTerms.put(now.group().name(), now);
-        expected.put(now.group().name(), count);
+        GroupTally tally = tallyOf(now.group().name());
+        tally.failure = failureOf(now, now.request(0, Wish.Where.ANYWHERE, false));
+        tally.expectedCount = count;
     }
 
     private void fail(Placement wanted, GroupContext now, Wish request) {
+        countUnplaced(wanted, 1);
         if (isGuess) {
-            countUnplaced(wanted); // The result will be discarded, so no reasons are needed.
-            return;
+            return; // The result will be discarded, so no reasons are needed.
         }
-        FleetVerdicts known = failures.get(wanted.group());
-        if (known == null) {
-            failures.put(wanted.group(), FleetVerdicts.of(proposal.view(), now, request, search));
-            failedTerms.put(wanted.group(), now);
+        GroupTally tally = tallyOf(wanted.group());
+        if (tally.failure == null) {
+            tally.failure = failureOf(now, request);
         } else if (!wanted.onlyNodeId().isEmpty()) {
-            known.recheck(request, search);
+            tally.failure.verdicts().recheck(request, search);
         }
-        failedVersions
-                .computeIfAbsent(wanted.group(), unused -> new HashSet<>())
-                .add(wanted.version().version());
+        tally.failedVersions.add(wanted.version().version());
         fullNodeId = fullNodeId.isEmpty() ? wanted.onlyNodeId() : fullNodeId;
-        countUnplaced(wanted);
+    }
+
+    private GroupTally.Failure failureOf(GroupContext now, Wish request) {
+        return new GroupTally.Failure(now, FleetVerdicts.of(proposal.view(), now, request, search));
+    }
+
+    private GroupTally tallyOf(String group) {
+        return tallies.computeIfAbsent(group, unused -> new GroupTally());
     }
 
     /**
-     * Counts an allocation without a node. The allocation that it would replace stays, and the replacement is retried
+     * Counts allocations without a node. An allocation that would be replaced stays, and the replacement is retried
      * when there is capacity.
      */
-    private void countUnplaced(Placement wanted) {
-        unplaced.merge(wanted.group(), 1, Integer::sum);
+    private void countUnplaced(Placement wanted, int count) {
+        tallyOf(wanted.group()).unplacedCount += count;
+        hasUnplaced = true;
         needsLessThanRequested |= wanted.stop() != null;
         AllocationId previous = wanted.previous();
         if (wanted.rescheduled() && previous != null && sizeBytes + PlanSize.ROW_BYTES <= limits.bytesMax()) {
@@ -318,57 +325,64 @@ final class PlanDraft {
         }
     }
 
-    private void take(Placement wanted, PlacementChoice placementChoice) {
+    private void take(Placement wanted, int ordinal, PlacementChoice choice) {
+        if (placements == null) {
+            placements = new PlanPlacements(proposal.view(), planVersion, expectedCount);
+        }
+        PlanPlacements placed = placements;
         Plan.Stop stop = wanted.stop();
         if (stop != null) {
             stops.add(stop);
         }
-        for (int i = 0; i < placementChoice.victims().size(); i++) {
-            Allocation victim = placementChoice.victims().get(i);
+        for (int i = 0; i < choice.victims().size(); i++) {
+            Allocation victim = choice.victims().get(i);
             search.stop(victim);
-            evictions.add(new Plan.Eviction(victim.id(), places.size()));
-            preemptions.merge(wanted.group(), 1, Integer::sum);
+            evictions.add(new Plan.Eviction(victim.id(), placed.count()));
+            tallyOf(wanted.group()).preemptedCount++;
         }
-        JobVersion version = wanted.version();
-        String nodeId = search.nodeId(placementChoice.node().ordinal());
-        search.place(
-                new Allocation(
-                        proposal.nextId(),
-                        new Allocation.Slot(version.key(), wanted.group(), wanted.ordinal()),
-                        nodeId,
-                        originOf(version, wanted.canary()),
-                        placementChoice.resources(),
-                        wanted.previous(),
-                        placementChoice.score(),
-                        Allocation.Status.PENDING,
-                        0,
-                        0,
-                        placementChoice.held(),
-                        History.NONE),
-                placementChoice.node().ordinal());
-        places.add(new Plan.Place(
-                wanted.group(),
-                wanted.ordinal(),
-                nodeId,
-                placementChoice.node().specIndex(),
-                version.version(),
-                wanted.inDeployment(),
-                wanted.previous(),
-                placementChoice.score(),
-                placementChoice.held(),
-                wanted.canary(),
-                wanted.rescheduled()));
+        search.place(placed, append(placed, wanted, ordinal, choice));
     }
 
-    private Allocation.Origin originOf(JobVersion version, boolean isCanary) {
-        Allocation.Origin last = lastOrigin;
-        long createIndex = version.indexes().createIndex();
+    /** Returns the row. */
+    private int append(PlanPlacements placed, Placement wanted, int ordinal, PlacementChoice choice) {
+        PlanPlacements.Kind kind = kindOf(wanted, choice.resources());
+        int node = choice.nodeOrdinal();
+        boolean isPlain = !wanted.inDeployment()
+                && wanted.previous() == null
+                && !wanted.canary()
+                && !wanted.rescheduled()
+                && choice.held().isNone();
+        if (isPlain && placed.takesPlain(kind)) {
+            return placed.addPlain(
+                    kind, node, ordinal, search.nodeId(node), search.nodeSpecIndex(node), choice.score());
+        }
+        return placed.add(
+                kind,
+                node,
+                new Plan.Place(
+                        wanted.group(),
+                        ordinal,
+                        search.nodeId(node),
+                        search.nodeSpecIndex(node),
+                        wanted.version().version(),
+                        wanted.inDeployment(),
+                        wanted.previous(),
+                        choice.score(),
+                        choice.held(),
+                        wanted.canary(),
+                        wanted.rescheduled()));
+    }
+
+    private PlanPlacements.Kind kindOf(Placement wanted, Resources resources) {
+        PlanPlacements.Kind last = lastKind;
         if (last == null
-                || last.jobCreateIndex() != createIndex
-                || last.jobVersion() != version.version()
-                || last.canary() != isCanary) {
-            last = new Allocation.Origin(createIndex, version.version(), 0, isCanary);
-            lastOrigin = last;
+                || last.origin().canary() != wanted.canary()
+                || !last.resources().equals(resources)) {
+            JobVersion version = wanted.version();
+            Allocation.Origin origin =
+                    new Allocation.Origin(version.indexes().createIndex(), version.version(), 0, wanted.canary());
+            last = new PlanPlacements.Kind(version.key(), wanted.group(), origin, resources);
+            lastKind = last;
         }
         return last;
     }
@@ -377,12 +391,17 @@ final class PlanDraft {
      * The nodes that are treated specially for this allocation; see {@code engine/docs/jobs/rescheduling.md}, Choosing
      * a node.
      */
-    private Wish.Where where(Placement wanted, GroupContext now) {
+    private Wish.Where where(Placement wanted, @Nullable Allocation stopped, GroupContext now) {
         if (!wanted.onlyNodeId().isEmpty()) {
             return Wish.Where.only(wanted.onlyNodeId());
         }
         AllocationId id = wanted.previous();
-        Allocation previous = id == null ? null : proposal.view().allocation(id);
+        if (id == null) {
+            return Wish.Where.ANYWHERE;
+        }
+        Allocation previous = stopped != null && stopped.id().equals(id)
+                ? stopped
+                : proposal.view().allocation(id);
         if (previous == null) {
             return Wish.Where.ANYWHERE;
         }
@@ -398,8 +417,9 @@ final class PlanDraft {
      * The node with the predecessor's data, if the group wants to keep the data and the job its datacenters and pool.
      */
     private String preferred(Allocation previous, GroupContext now) {
-        boolean wantsData =
-                now.group().needs().stickyDisk() || now.group().needs().migrateDisk();
+        if (!now.group().needs().stickyDisk() && !now.group().needs().migrateDisk()) {
+            return "";
+        }
         NodeRow node = proposal.view().node(previous.nodeId());
         JobVersion old = proposal.view()
                 .jobVersion(
@@ -409,63 +429,76 @@ final class PlanDraft {
         boolean isSamePlace = old != null
                 && old.spec().nodePool().equals(now.version().spec().nodePool())
                 && old.spec().datacenters().equals(now.version().spec().datacenters());
-        return wantsData && isSamePlace && node != null && node.isReady() ? previous.nodeId() : "";
+        return isSamePlace && node != null && node.isReady() ? previous.nodeId() : "";
     }
 
     private GroupContext termsOf(Placement wanted) {
-        GroupContext last = lastPlacementTerms;
-        if (last != null && last.areOf(wanted)) {
+        GroupContext last = lastTerms;
+        if (last != null && last.areOf(wanted.version(), wanted.group())) {
             return last;
         }
-        GroupContext next = terms.of(wanted.version(), wanted.group());
-        lastPlacementTerms = next;
+        GroupContext next = source.terms(wanted.version(), wanted.group());
+        lastTerms = next;
+        lastKind = null;
         return next;
     }
 
-    /** Frees the resources of a stopped allocation; null if it held none. */
-    private @Nullable Allocation free(AllocationId id) {
+    private Allocation existing(AllocationId id) {
         Allocation allocation = proposal.view().allocation(id);
         if (allocation == null) {
             throw Invariant.broken("an allocation that is to be stopped is not there", id.toString());
         }
-        if (allocation.isTerminal() || proposal.isStopped(id)) {
-            return null;
-        }
-        search.stop(allocation);
         return allocation;
+    }
+
+    /** Frees the resources of a stopped allocation; false if it held none. */
+    private boolean free(Allocation stopped) {
+        if (stopped.isTerminal() || proposal.isStopped(stopped.id())) {
+            return false;
+        }
+        search.stop(stopped);
+        return true;
     }
 
     /** Removes all placements and the stops that depend on them, because an all-at-once plan is incomplete. */
     void dropPlaces(List<Plan.Stop> permanentStops) {
-        places.forEach(place -> dropped.merge(place.group(), 1, Integer::sum));
-        places.clear();
+        for (int row = 0; placements != null && row < placements.count(); row++) {
+            tallyOf(placements.kind(row).group()).droppedCount++;
+        }
+        placements = null;
         sizeBytes = 0;
         evictions.clear();
-        preemptions.clear();
+        tallies.values().forEach(tally -> tally.preemptedCount = 0);
         stops.retainAll(new HashSet<>(permanentStops));
     }
 
     /** The groups that found no node, by name. */
     List<GroupFailure> failures() {
-        if (failures.isEmpty()) {
-            return List.of();
-        }
-        List<GroupFailure> all = new ArrayList<>();
-        failures.forEach((group, verdicts) -> all.add(verdicts.failure(
-                Math.max(unplaced.getOrDefault(group, 0), expected.getOrDefault(group, 0)),
-                quotaShortages.get(group))));
-        return all;
+        return tallies.isEmpty()
+                ? List.of()
+                : tallies.values().stream()
+                        .map(GroupTally::report)
+                        .filter(Objects::nonNull)
+                        .toList();
     }
 
     /** The placement terms of the groups that found no node. */
     SortedMap<String, GroupContext> failedTerms() {
-        return failedTerms;
+        SortedMap<String, GroupContext> failed = new TreeMap<>();
+        tallies.forEach((group, tally) -> {
+            if (tally.failure != null) {
+                failed.put(group, tally.failure.terms());
+            }
+        });
+        return failed;
     }
 
     /** The verdicts of all nodes when the first allocation of the group found no node; empty if all were placed. */
     List<NodeVerdict> verdicts(String group) {
-        FleetVerdicts requested = failures.get(group);
-        return requested == null ? List.of() : requested.verdicts();
+        GroupTally tally = tallies.get(group);
+        return tally == null || tally.failure == null
+                ? List.of()
+                : tally.failure.verdicts().verdicts();
     }
 
     /** The first node without capacity among those where an allocation must run on that very node; empty if none. */
@@ -483,35 +516,27 @@ final class PlanDraft {
 
     /** Whether the result does not depend on the plans in flight. */
     boolean isSure() {
-        return !isGuess || unplaced.isEmpty();
+        return !isGuess || !hasUnplaced;
     }
 
     boolean hasMore() {
         return hasMore;
     }
 
-    List<Plan.Place> places() {
-        return places;
-    }
-
-    /** Whether some placements replace failed allocations. */
-    boolean hasReschedules() {
-        for (Plan.Place place : places) {
-            if (place.rescheduled()) {
-                return true;
-            }
-        }
-        return false;
+    /** Null if the plan places nothing. */
+    @Nullable
+    PlanPlacements placements() {
+        return placements;
     }
 
     List<Plan.Stop> stops() {
-        return stops;
+        return stops.isEmpty() ? List.of() : stops;
     }
 
     /** {@code wanted} and the marks of this draft, without DISCONNECTED and RECONNECTED for stopped allocations. */
     List<Plan.Mark> marksWith(List<Plan.Mark> wanted) {
         if (wanted.isEmpty()) {
-            return marks;
+            return marks.isEmpty() ? List.of() : marks;
         }
         Set<AllocationId> stopped = new HashSet<>(); // never iterated
         stops.forEach(stop -> stopped.add(stop.id()));
@@ -523,15 +548,23 @@ final class PlanDraft {
     }
 
     List<Plan.Eviction> evictions() {
-        return evictions;
+        return evictions.isEmpty() ? List.of() : evictions;
     }
 
     /** How many allocations of the group have no node, or had one that {@link #dropPlaces} removed. */
     int queued(String group) {
-        return unplaced.getOrDefault(group, 0) + dropped.getOrDefault(group, 0);
+        GroupTally tally = tallies.get(group);
+        return tally == null ? 0 : tally.unplacedCount + tally.droppedCount;
     }
 
+    /** The number of preempted allocations, for each group that has any. */
     SortedMap<String, Integer> preemptions() {
-        return preemptions;
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        tallies.forEach((group, tally) -> {
+            if (tally.preemptedCount > 0) {
+                counts.put(group, tally.preemptedCount);
+            }
+        });
+        return counts;
     }
 }

@@ -13,6 +13,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Waiting;
@@ -30,7 +31,9 @@ import dev.steppe.reconcile.Reconciler;
 import dev.steppe.reconcile.SystemReconcileResult;
 import dev.steppe.reconcile.SystemReconciler;
 import dev.steppe.state.StateView;
+import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,6 +60,7 @@ public final class Planner {
     private long copiedBefore;
     private final PlansInFlight inFlight = new PlansInFlight();
     private @Nullable ProposedState latest; // the state under the plan of the last attempt
+    private @Nullable PlanPlacements latestPlacements; // of that plan
     private @Nullable ProposedState context; // the view plus all plans in flight, as known to the search
 
     /** A planner with the built-in score terms. */
@@ -100,11 +104,10 @@ public final class Planner {
     /** Records that the plan of the last attempt is being submitted. */
     void submitted(PlanAttempt attempt) {
         Plan plan = attempt.plan();
-        ProposedState proposal = latest;
-        if (plan != null && proposal != null && !plan.places().isEmpty()) {
-            inFlight.add(plan, proposal.placedOf(plan.job()));
+        if (plan != null && latestPlacements != null) {
+            inFlight.add(plan, latestPlacements);
         }
-        context = attempt.onlyPlaces() ? proposal : null;
+        context = attempt.onlyPlaces() ? latest : null;
     }
 
     /** Records that the evaluation's plan was committed, in full or in part, in the entry at {@code index}. */
@@ -148,19 +151,11 @@ public final class Planner {
             proposal = new ProposedState(view);
             search.show(proposal);
             inFlight.settle(view);
-            ProposedState next = proposal;
-            inFlight.forEach(row -> placeInFlight(row, next));
+            inFlight.placeAll(search, view);
         }
         latest = proposal;
+        latestPlacements = null;
         return proposal;
-    }
-
-    /** Adds a placement in flight, unless its node is gone or full: such a row will be refused. */
-    private void placeInFlight(Allocation row, ProposedState proposal) {
-        NodeRow node = proposal.view().node(row.nodeId());
-        if (node != null && search.hasCapacity(node.ordinal(), row.resources())) {
-            search.place(row.under(proposal.nextId()), node.ordinal());
-        }
     }
 
     /** How many nodes this planner has looked at: the cost of its decisions, independent of the machine. */
@@ -196,18 +191,19 @@ public final class Planner {
     }
 
     /** One attempt: what is wanted, and where it can be placed. */
-    private final class Attempt implements ReconcileInput.NodeState {
+    private final class Attempt implements ReconcileInput.NodeState, PlanDraft.TermsSource {
         private final Evaluation evaluation;
         private final StateView view;
         private final ProposedState proposal;
-        private final SortedMap<String, List<NodeVerdict>> nodes = new TreeMap<>();
-        private final SortedMap<String, Remedy> remedies = new TreeMap<>();
+        private SortedMap<String, List<NodeVerdict>> nodes = Collections.emptySortedMap();
+        private SortedMap<String, Remedy> remedies = Collections.emptySortedMap();
         private Counts counts = Counts.NONE;
         private boolean isAccount; // whether to count the changes of each group
         private boolean explains; // whether to collect the verdicts of the nodes as well
         private @Nullable JobVersion submitted; // takes the place of the current version
         private @Nullable ClaimFilter claims;
         private @Nullable QuotaBudget quota;
+        private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
 
         /** {@code proposal}: the state that the search uses. */
         private Attempt(Evaluation evaluation, ProposedState proposal) {
@@ -228,6 +224,8 @@ public final class Planner {
 
         private Explanation explanation() {
             explains = true;
+            nodes = new TreeMap<>();
+            remedies = new TreeMap<>();
             return account();
         }
 
@@ -241,12 +239,22 @@ public final class Planner {
             if (!SupportedTriggers.isSupported(evaluation)) {
                 return PlanAttempt.unknownTrigger(view.index());
             }
-            ReconcileInput reconcileInput = reconcileInput();
-            JobVersion job = reconcileInput.job();
+            JobVersion job = submitted == null ? view.job(evaluation.job()) : submitted;
             JobType type = job == null ? evaluation.type() : job.spec().type();
-            return type.isOnEveryNode()
-                    ? onEveryNode(reconcileInput)
-                    : plan(job, Reconciler.reconcile(reconcileInput), unused -> {}, null);
+            if (type.isOnEveryNode()) {
+                return onEveryNode(reconcileInput(job));
+            }
+            ReconcileResult wanted = job != null && !isAccount && isNew(job)
+                    ? Reconciler.ofNewJob(job)
+                    : Reconciler.reconcile(reconcileInput(job));
+            return plan(job, wanted, unused -> {}, null);
+        }
+
+        /** Whether there is nothing to reconcile. */
+        private boolean isNew(JobVersion job) {
+            return !job.stopped()
+                    && view.allocationCountOf(job.key()) == 0
+                    && view.deploymentsOfJob(job.key()).isEmpty();
         }
 
         /**
@@ -257,8 +265,8 @@ public final class Planner {
             JobVersion job = reconcileInput.job();
             SystemReconcileResult result = SystemReconciler.reconcile(
                     reconcileInput,
-                    new FleetNodes(view, proposal, job, this::terms),
-                    new SystemNodeCheck(proposal, search, job, this::terms));
+                    new FleetNodes(view, proposal, job, this),
+                    new SystemNodeCheck(proposal, search, job, this));
             return plan(
                     job,
                     result.reconcileResult(),
@@ -299,8 +307,7 @@ public final class Planner {
             PlanLimits limits = allAtOnce && !wanted.placements().isEmpty()
                     ? PlanLimits.NONE
                     : new PlanLimits(config.rowsMax(), bytesMax);
-            PlanDraft draft =
-                    new PlanDraft(proposal, search, this::terms, limits, !explains && inFlight.rowCount() > 0);
+            PlanDraft draft = new PlanDraft(proposal, search, this, limits, !explains && inFlight.rowCount() > 0);
             draft.stop(wanted.stops(), quota);
             List<Plan.InPlace> updates = draft.update(wanted.updates());
             List<Plan.Mark> marks = draft.mark(wanted.marks());
@@ -308,7 +315,8 @@ public final class Planner {
                 checkNodes(job);
             }
             before.accept(draft);
-            draft.place(wanted.placements(), limits.rowsMax() - draft.stops().size() - updates.size());
+            int rowsLeft = limits.rowsMax() - draft.stops().size() - updates.size();
+            draft.place(wanted.placements(), job == null ? 0 : job.version(), rowsLeft);
             if (!draft.isSure()) {
                 return PlanAttempt.unsure(view.index());
             }
@@ -327,13 +335,15 @@ public final class Planner {
             if (isAccount) {
                 counts = new Counts(wanted.desiredUpdates(), queued(job, draft), draft.preemptions());
             }
+            PlanPlacements placed = draft.placements();
+            latestPlacements = placed;
             Plan plan = new Plan(
                     evaluation.id(),
                     evaluation.job(),
                     // The reconciler cancels the deployment of a stopped job; the plan has still read it.
                     basis(job, job != null && job.stopped() ? view.activeDeployment(job) : wanted.active()),
                     allAtOnce,
-                    draft.places(),
+                    placed == null ? List.of() : placed.places(),
                     draft.stops(),
                     updates,
                     change,
@@ -348,15 +358,18 @@ public final class Planner {
                 Plan plan, PlanDraft draft, @Nullable JobVersion job, @Nullable SystemReconcileResult system) {
             String fullNodeId =
                     system == null || system.blockedNodeId().isEmpty() ? draft.fullNodeId() : system.blockedNodeId();
-            boolean waits = !draft.failures().isEmpty() && (system == null || !fullNodeId.isEmpty());
+            List<GroupFailure> failures = draft.failures();
+            boolean waits = !failures.isEmpty() && (system == null || !fullNodeId.isEmpty());
             boolean staysBlocked = waits && evaluation.status() == Evaluation.Status.BLOCKED;
             boolean isLookedAtLater = !plan.followUps().isEmpty() && view.logTimeMs() <= evaluation.waitUntilMs();
             return new PlanAttempt(
                     view.index(),
                     true,
                     plan.isEmpty() ? null : plan,
-                    draft.hasMore() || (job != null && (exceedsCounts(job, draft) || mayComplete(job, draft))),
-                    draft.failures(),
+                    draft.hasMore()
+                            || (job != null
+                                    && (exceedsCounts(job, draft) || (failures.isEmpty() && mayComplete(job, plan)))),
+                    failures,
                     waits && (staysBlocked || !isLookedAtLater) ? waiting(draft, fullNodeId) : Waiting.NONE,
                     staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE);
         }
@@ -385,11 +398,11 @@ public final class Planner {
          * Whether the deployment lacked only allocations of groups that it does not watch. No report of their health
          * will cause an evaluation, so the next attempt has to complete it.
          */
-        private boolean mayComplete(JobVersion job, PlanDraft draft) {
-            List<Plan.Place> places = draft.places();
-            if (places.isEmpty()
-                    || places.get(0).inDeployment()
-                    || !draft.failures().isEmpty()) {
+        private boolean mayComplete(JobVersion job, Plan plan) {
+            List<Plan.Place> places = plan.places();
+            if (plan.basis().deploymentId() == 0
+                    || places.isEmpty()
+                    || places.get(0).inDeployment()) {
                 return false;
             }
             Deployment active = view.activeDeployment(job);
@@ -398,7 +411,8 @@ public final class Planner {
 
         /** Whether rescheduled allocations exceed the count of their group; the next attempt stops the surplus. */
         private boolean exceedsCounts(JobVersion job, PlanDraft draft) {
-            if (!draft.hasReschedules()) {
+            PlanPlacements placed = draft.placements();
+            if (placed == null || !placed.hasReschedules()) {
                 return false;
             }
             SortedMap<String, Integer> live = new TreeMap<>();
@@ -442,11 +456,11 @@ public final class Planner {
             });
         }
 
-        private ReconcileInput reconcileInput() {
+        private ReconcileInput reconcileInput(@Nullable JobVersion job) {
             JobKey key = evaluation.job();
             return new ReconcileInput(
                     key,
-                    submitted == null ? view.job(key) : submitted,
+                    job,
                     view.stableVersion(key),
                     evaluation,
                     view.logTimeMs(),
@@ -468,7 +482,11 @@ public final class Planner {
             if (node == null) {
                 return false;
             }
-            GroupContext groupContext = terms(version, group.name());
+            GroupContext groupContext = inPlaceTerms;
+            if (groupContext == null || !groupContext.areOf(version, group.name())) {
+                groupContext = terms(version, group.name());
+                inPlaceTerms = groupContext;
+            }
             int ordinal = allocation.slot().ordinal();
             groupContext.feasibility().use(proposal, ordinal);
             if (!groupContext.feasibility().isCandidate(node.ordinal())) {
@@ -493,7 +511,8 @@ public final class Planner {
                     : filter.budget().fittingCount(filter.usage().least(), count);
         }
 
-        private GroupContext terms(JobVersion version, String group) {
+        @Override
+        public GroupContext terms(JobVersion version, String group) {
             TaskGroup spec = version.spec().group(group).orElseThrow();
             GroupFeasibility feasibility = memo.of(version, spec, view);
             feasibility.use(proposal, 0);

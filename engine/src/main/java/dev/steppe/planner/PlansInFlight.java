@@ -1,13 +1,13 @@
 package dev.steppe.planner;
 
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.rank.PlacementSearch;
 import dev.steppe.state.StateView;
+import dev.steppe.state.proposal.PlanPlacements;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +28,10 @@ final class PlansInFlight {
     /** A submitted plan and the allocations that it places. */
     private static final class Submitted {
         private final Plan plan;
-        private final List<Allocation> placed;
+        private final PlanPlacements placed;
         private long entryIndex = Long.MAX_VALUE; // log index of the entry with the plan; the maximum until it is known
 
-        Submitted(Plan plan, List<Allocation> placed) {
+        Submitted(Plan plan, PlanPlacements placed) {
             this.plan = plan;
             this.placed = placed;
         }
@@ -42,11 +42,9 @@ final class PlansInFlight {
         }
     }
 
-    void add(Plan plan, List<Allocation> placed) {
-        if (!placed.isEmpty()) {
-            plans.add(new Submitted(plan, placed));
-            rowCount += placed.size();
-        }
+    void add(Plan plan, PlanPlacements placed) {
+        plans.add(new Submitted(plan, placed));
+        rowCount += placed.count();
     }
 
     /** Records that the evaluation's plan is in the entry at {@code index}, in full or in part. */
@@ -85,7 +83,7 @@ final class PlansInFlight {
 
     private void count() {
         rowCount = 0;
-        plans.forEach(plan -> rowCount += plan.placed.size());
+        plans.forEach(plan -> rowCount += plan.placed.count());
     }
 
     /** The number of allocations that the plans place. */
@@ -98,16 +96,30 @@ final class PlansInFlight {
         Usage sum = Usage.NONE;
         for (Submitted submitted : plans) {
             if (quota.equals(view.quotaOf(submitted.plan.job().namespace()))) {
-                for (Allocation placed : submitted.placed) {
-                    sum = sum.plus(Usage.of(placed));
+                PlanPlacements placed = submitted.placed;
+                for (int row = 0; row < placed.count(); row++) {
+                    sum = sum.plus(Usage.of(placed.kind(row).resources(), placed.held(row)));
                 }
             }
         }
         return sum;
     }
 
-    /** Visits each allocation in the order of placement. */
-    void forEach(Consumer<Allocation> action) {
-        plans.forEach(plan -> plan.placed.forEach(action));
+    /**
+     * Adds the placements to a search that was just shown {@code view}, except where the node is gone or full: such a
+     * row will be refused.
+     */
+    void placeAll(PlacementSearch search, StateView view) {
+        for (int i = 0; i < plans.size(); i++) {
+            PlanPlacements placed = plans.get(i).placed;
+            placed.moveTo(view);
+            for (int row = 0; row < placed.count(); row++) {
+                int ordinal = placed.nodeOrdinal(row);
+                if (ordinal != PlanPlacements.NO_NODE
+                        && search.hasCapacity(ordinal, placed.kind(row).resources())) {
+                    search.place(placed, row);
+                }
+            }
+        }
     }
 }

@@ -47,7 +47,7 @@ final class SystemNodeCheck implements NodeCheck {
         if (version == null) {
             return Verdict.FILTERED;
         }
-        GroupContext groupContext = byGroup.computeIfAbsent(group.name(), name -> source.of(version, name));
+        GroupContext groupContext = byGroup.computeIfAbsent(group.name(), name -> source.terms(version, name));
         groupContext.feasibility().use(proposal, ordinal);
         if (replaced == null || replaced.isTerminal() || proposal.isStopped(replaced.id())) {
             return verdict(node, groupContext, ordinal);

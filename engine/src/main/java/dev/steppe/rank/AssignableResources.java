@@ -7,6 +7,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.NodeOffer;
@@ -34,12 +35,13 @@ final class AssignableResources {
     AssignableResources(
             JobVersion version,
             TaskGroup group,
+            GroupResources requested,
             GroupRequest needs,
             GroupTerms.Attempt attempt,
             @Nullable FragmentTerm fragments) {
         this.version = version;
         this.group = group;
-        requested = GroupResources.of(group);
+        this.requested = requested;
         this.needs = needs;
         this.attempt = attempt;
         this.fragments = fragments;
@@ -90,14 +92,20 @@ final class AssignableResources {
                 return result;
             }
         }
-        List<Allocation> live = attempt.proposal().liveOn(ordinal);
-        live.removeAll(gone);
+        List<Held> live = attempt.proposal().heldOn(ordinal);
+        gone.forEach(victim -> live.remove(victim.held()));
         Node node = nodeAt(ordinal);
-        NodeOffer result = needs.on(node, Occupancy.of(node, live, shuttingDown), seed(number));
+        NodeOffer result = needs.on(node, occupancyOf(node, live, shuttingDown), seed(number));
         boolean isStillHeld = result instanceof NodeOffer.Missing
                 && !shuttingDown.isEmpty()
-                && needs.on(node, Occupancy.of(node, live, List.of()), seed(number)) instanceof NodeOffer.Given;
+                && needs.on(node, occupancyOf(node, live, List.of()), seed(number)) instanceof NodeOffer.Given;
         return isStillHeld ? new NodeOffer.Missing(((NodeOffer.Missing) result).what() + STILL_HELD) : result;
+    }
+
+    private static Occupancy occupancyOf(Node node, List<Held> live, List<Allocation> shuttingDown) {
+        Occupancy occupancy = Occupancy.of(node, List.of(), shuttingDown);
+        live.forEach(occupancy::take);
+        return occupancy;
     }
 
     /** Where the search for dynamic ports begins; differs between the names of a group. */

@@ -1,6 +1,8 @@
 package dev.steppe.rank;
 
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Candidate nodes found for one kind of request and not used yet, and how far the search of each {@link CapacityGrid}
@@ -14,8 +16,11 @@ final class CandidateCache {
     /** The index must be searched first. */
     static final int UNKNOWN = -2;
 
-    private final CandidateEvaluator candidates;
-    private CellCandidates[] cells = {}; // by grid
+    private static final CellCandidates[] NO_CELLS = {};
+
+    private @Nullable CandidateEvaluator candidates; // null between two owners
+    private boolean isEmptiestFirst;
+    private CellCandidates[] cells = NO_CELLS; // by grid
     private boolean isRequested;
     private int best;
     private int bestFullness;
@@ -25,6 +30,17 @@ final class CandidateCache {
         this.candidates = candidates;
     }
 
+    /** Lets go of the evaluator, which would keep its whole view on the heap. */
+    void release() {
+        candidates = null;
+    }
+
+    /** Empties the cache for another kind of request. */
+    void reuse(CandidateEvaluator newCandidates) {
+        candidates = newCandidates;
+        forget();
+    }
+
     /** Discards everything, because nodes may have changed or become available again. */
     void forget() {
         isRequested = false;
@@ -32,8 +48,8 @@ final class CandidateCache {
 
     /** Removes a node that is no longer available; does nothing if it was not a candidate. */
     void drop(int ordinal) {
-        for (CellCandidates cellCandidates : cells) {
-            cellCandidates.drop(ordinal);
+        for (int i = 0; isRequested && i < cells.length; i++) {
+            cells[i].drop(ordinal);
         }
     }
 
@@ -52,14 +68,20 @@ final class CandidateCache {
     }
 
     CandidateEvaluator candidates() {
-        return candidates;
+        return Objects.requireNonNull(candidates);
+    }
+
+    /** Whether emptier nodes are better. */
+    boolean isEmptiestFirst() {
+        return isEmptiestFirst;
     }
 
     /** Starts or resumes a search over this many grids. */
     void open(int gridCount) {
+        isEmptiestFirst = candidates().isEmptiestFirst();
         if (cells.length != gridCount) {
             cells = new CellCandidates[gridCount];
-            Arrays.setAll(cells, unused -> new CellCandidates(candidates));
+            Arrays.setAll(cells, unused -> new CellCandidates(this));
         } else if (!isRequested) {
             for (CellCandidates cellCandidates : cells) {
                 cellCandidates.forget();
@@ -79,7 +101,7 @@ final class CandidateCache {
     }
 
     /** Whether a node with this fullness would be at least as good as those already found. */
-    boolean mayBeBetter(int fullness) {
+    private boolean mayBeBetter(int fullness) {
         return best == NONE || !isBetter(bestFullness, fullness);
     }
 
@@ -91,7 +113,7 @@ final class CandidateCache {
         int fullness = cellCandidates.firstFullness();
         boolean isBest = best == NONE
                 || isBetter(fullness, bestFullness)
-                || (fullness == bestFullness && candidates.isBefore(cellCandidates.first(), best));
+                || (fullness == bestFullness && candidates().isBefore(cellCandidates.first(), best));
         if (isBest) {
             best = cellCandidates.first();
             bestFullness = fullness;
@@ -106,6 +128,6 @@ final class CandidateCache {
     }
 
     private boolean isBetter(int left, int right) {
-        return candidates.isEmptiestFirst() ? left < right : left > right;
+        return isEmptiestFirst ? left < right : left > right;
     }
 }

@@ -13,7 +13,7 @@ final class CapacityGrid {
     private final int cpuMhz;
     private final int memoryMb;
     private final long[] filled = new long[STEPS]; // by row: columns of the cells that have nodes
-    private final int[] roots = new int[STEPS * STEPS];
+    private final int[] sets = new int[2 * STEPS * STEPS]; // by cell: the root of its set, the head of its queue
     private long filledRows;
 
     /** An empty grid for nodes with at most this capacity, and not much less. */
@@ -21,7 +21,7 @@ final class CapacityGrid {
         this.number = number;
         this.cpuMhz = cpuMhz;
         this.memoryMb = memoryMb;
-        Arrays.fill(roots, NodeTreaps.NONE);
+        Arrays.fill(sets, NodeTreaps.NONE);
     }
 
     /** Whether this grid is for smaller nodes; grids are searched in this order. */
@@ -47,17 +47,23 @@ final class CapacityGrid {
         return CapacityScale.stepOf(freeCpuMhz, cpuMhz) * STEPS + CapacityScale.stepOf(freeMemoryMb, memoryMb);
     }
 
-    /** The root of the set of nodes in a cell. */
+    /** The root of the ordered nodes of a cell. */
     int root(int cell) {
-        return roots[cell];
+        return sets[2 * cell];
     }
 
-    /** Replaces the set of nodes in a cell. */
-    void setRoot(int cell, int root) {
-        roots[cell] = root;
+    /** The first of the nodes of a cell that are not ordered yet. */
+    int head(int cell) {
+        return sets[2 * cell + 1];
+    }
+
+    /** Replaces the nodes of a cell. */
+    void set(int cell, int root, int head) {
+        sets[2 * cell] = root;
+        sets[2 * cell + 1] = head;
         int row = cell / STEPS;
         long bit = 1L << (cell % STEPS);
-        filled[row] = root == NodeTreaps.NONE ? filled[row] & ~bit : filled[row] | bit;
+        filled[row] = root == NodeTreaps.NONE && head == NodeTreaps.NONE ? filled[row] & ~bit : filled[row] | bit;
         long rowBit = 1L << row;
         filledRows = filled[row] == 0 ? filledRows & ~rowBit : filledRows | rowBit;
     }

@@ -3,32 +3,34 @@ package dev.steppe.rank;
 import java.util.Arrays;
 
 /**
- * The candidates that a {@link CandidateCache} has from one grid: those of the first cell that has any, the best first.
+ * The candidates that a {@link CandidateCache} has from one grid: those of the first cell that has any, the best first,
+ * and the position at which the search of the grid goes on.
  */
 final class CellCandidates {
-    private static final int NOWHERE = -1;
     private static final int[] EMPTY = {};
 
-    private final CandidateEvaluator candidates;
+    private final CandidateCache owner;
+    private final CellIterator order = new CellIterator();
     private int[] ordinals = EMPTY;
     private int[] fullness = EMPTY;
     private int count;
-    private int passedCell;
-    private double passedCost;
+    private boolean isBegun;
+    private long nextKey;
     private int fullnessBound;
     private boolean isOver;
 
     /** Candidates of a grid that has not been searched. */
-    CellCandidates(CandidateEvaluator candidates) {
-        this.candidates = candidates;
+    CellCandidates(CandidateCache owner) {
+        this.owner = owner;
         forget();
     }
 
     /** Restarts the search of the grid at its first cell. */
     void forget() {
         count = 0;
-        passedCell = NOWHERE;
-        fullnessBound = candidates.isEmptiestFirst() ? Integer.MIN_VALUE : Integer.MAX_VALUE;
+        isBegun = false;
+        nextKey = 0;
+        fullnessBound = owner.isEmptiestFirst() ? Integer.MIN_VALUE : Integer.MAX_VALUE;
         isOver = false;
     }
 
@@ -56,27 +58,36 @@ final class CellCandidates {
         return fullnessBound;
     }
 
-    /** Skips the cells that were already found to have no candidate. */
-    void resume(CellIterator order) {
-        if (passedCell != NOWHERE) {
-            order.skipThrough(passedCell, passedCost);
+    /** Begins the search of the grid, unless it is under way. */
+    void begin(CapacityGrid grid, int requestedCpuMhz, int requestedMemoryMb) {
+        if (!isBegun) {
+            isBegun = true;
+            order.begin(grid, requestedCpuMhz, requestedMemoryMb, owner.isEmptiestFirst());
         }
     }
 
-    /** Records that this cell and all before it have no candidate. */
-    void markEmpty(int cell, double cost) {
-        passedCell = cell;
-        passedCost = cost;
+    /** The cell in which the search goes on, or {@link CellIterator#NO_CELL}; updates the bound. */
+    int cell(CapacityGrid grid) {
+        int cell = order.cell(grid);
+        isOver = cell == CellIterator.NO_CELL;
+        fullnessBound = order.fullness();
+        return cell;
     }
 
-    /** Suspends the search before or within a cell with this upper bound. */
-    void suspend(int newBound) {
-        fullnessBound = newBound;
+    /** The {@link NodeTreaps#key} at which the search of the cell goes on. */
+    long nextKey() {
+        return nextKey;
     }
 
-    /** No cell is left. */
-    void end() {
-        isOver = true;
+    /** Suspends the search of the cell before this key. */
+    void suspend(long key) {
+        nextKey = key;
+    }
+
+    /** The cell has no further candidates. */
+    void passCell() {
+        order.pass();
+        nextKey = 0;
     }
 
     /** Adds a candidate. */
@@ -98,8 +109,8 @@ final class CellCandidates {
     private boolean isBefore(int ordinal, int itsFullness, int place) {
         int other = fullness[place];
         return itsFullness == other
-                ? candidates.isBefore(ordinal, ordinals[place])
-                : itsFullness < other == candidates.isEmptiestFirst();
+                ? owner.candidates().isBefore(ordinal, ordinals[place])
+                : itsFullness < other == owner.isEmptiestFirst();
     }
 
     /** Removes a candidate; does nothing if the node is not one. */

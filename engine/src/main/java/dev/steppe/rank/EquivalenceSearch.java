@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Search.
  *
  * <p>Nodes whose classes score alike form one {@link EquivalentNodes}: the fullest of them is the best until one of
- * them changes. Nodes that already have allocations of the group are taken out of the index and compared with each
+ * them changes. Nodes that already have allocations of the group are hidden from the index and compared with each
  * other. Each further allocation therefore costs one search among the equivalents of the last chosen node, and one
  * comparison of the best node of every set. Owned by the terms of the group.
  */
@@ -35,7 +35,7 @@ final class EquivalenceSearch {
         }
     }
 
-    /** Prepares the index for this group: nodes that have allocations of the group are taken out of it. */
+    /** Prepares the index for this group: nodes that have allocations of the group are set aside. */
     void enter() {
         isEntered = true;
         forget();
@@ -49,6 +49,13 @@ final class EquivalenceSearch {
         isEntered = false;
         for (EquivalentNodes equivalentNodes : all) {
             equivalentNodes.occupied().forEachInt(nodes::takeBackIn);
+        }
+    }
+
+    /** Gives back what was borrowed; this object must not be used afterwards. */
+    void release() {
+        for (EquivalentNodes equivalentNodes : all) {
+            equivalentNodes.release();
         }
     }
 

@@ -23,8 +23,8 @@ final class EquivalentNodes implements CandidateEvaluator {
     private final int[] spreadValues;
     private final IntArrayList occupied = new IntArrayList();
     private final OccupiedNodes bestOccupied;
-    private final CandidateCache near = new CandidateCache(this); // in the planner's own shard
-    private final CandidateCache far = new CandidateCache(this);
+    private final CandidateCache near; // in the planner's own shard
+    private final CandidateCache far;
     private NodeFilter filter = NOBODY;
 
     // Whether the best node of these three sources is up to date.
@@ -40,6 +40,14 @@ final class EquivalentNodes implements CandidateEvaluator {
         spreadValues = new int[scoreClass.spreadValues().size()];
         Arrays.setAll(spreadValues, scoreClass.spreadValues()::get);
         bestOccupied = new OccupiedNodes(nodes);
+        near = nodes.borrowCache(true, this);
+        far = nodes.borrowCache(false, this);
+    }
+
+    /** Gives the caches back; this object must not be used afterwards. */
+    void release() {
+        nodes.giveBack(true, near);
+        nodes.giveBack(false, far);
     }
 
     boolean has(int nodeClass) {

@@ -1,11 +1,13 @@
 package dev.steppe.rank;
 
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.capacity.GroupResources;
 import dev.steppe.capacity.NodeFit;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
@@ -21,6 +23,8 @@ import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.rank.score.NodeReader;
 import dev.steppe.rank.score.ScoreSum;
 import dev.steppe.rank.score.SpreadTerm;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.BitSet;
 import java.util.List;
@@ -35,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * reported to it. Owned by one {@link PlacementSearch}.
  *
  * <p>Most nodes differ only in fullness: they have no allocation of the group and no penalty, and the group has no
- * preferences. Checking this costs one look-up in {@link #releaseMarks}.
+ * preferences. Checking this costs one look-up in an array of marks.
  */
 final class GroupTerms implements NodeSearch.Judge {
     private static final String ANTI_AFFINITY = "job-anti-affinity";
@@ -61,7 +65,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private final boolean isFullnessAll;
     private final int[] marks; // by node: number of allocations of the group in the plan, and PENALISED
     private final IntArrayList marked = new IntArrayList(); // nodes that have, or had, a mark
-    private final BitSet full = new BitSet(); // nodes that have enough CPU, memory and disk, but lack something else
+    private final BitSet full = new BitSet(0); // nodes that have enough CPU, memory and disk, but lack something else
     private final ScoreSum sum = new ScoreSum();
     private @Nullable PreemptionSelector preemptionSelector; // created on demand
     private final @Nullable EquivalenceSearch equivalenceSearch;
@@ -93,14 +97,15 @@ final class GroupTerms implements NodeSearch.Judge {
         group = wanted.group();
         config = wanted.config();
         isOfCanaries = wanted.canary();
-        requested = group.resources();
+        GroupResources resources = GroupResources.of(group);
+        requested = resources.shares();
         var view = attempt.proposal().view();
         needs = attempt.cache()
                 .of(
                         group,
                         new GroupRequest.Rules(config.memoryOversubscription(), view.follows(ApplyRule.EXACT_DEVICES)));
         fragments = config.algorithm() == Algorithm.FGD ? attempt.fragments().of(requested, needs) : null;
-        assignable = new AssignableResources(version, group, needs, attempt, fragments);
+        assignable = new AssignableResources(version, group, resources, needs, attempt, fragments);
         Job job = version.spec();
         // System jobs run on every node, so only capacity counts for them.
         boolean hasPreferences = !job.type().isOnEveryNode();
@@ -139,40 +144,31 @@ final class GroupTerms implements NodeSearch.Judge {
     }
 
     private void count() {
-        SpreadTerm shares = spread;
-        if (shares != null) {
-            for (Allocation allocation : attempt.proposal().view().allocationsOfJob(version.key())) {
-                NodeRow node = allocation.isTerminal() || !isOfGroup(allocation) || !isSpreadWith(allocation)
-                        ? null
-                        : nodeOf(allocation);
-                if (node != null) {
-                    shares.addExisting(node.ordinal(), attempt.nodes().nodeClass(node.ordinal()));
-                }
-            }
+        if (spread != null) {
+            countExisting(spread);
         }
-        for (Allocation allocation : attempt.proposal().liveOf(version.key())) {
-            NodeRow node = nodeOf(allocation);
+        JobKey job = version.key();
+        attempt.proposal()
+                .visitLive(job, (name, origin, node, more) -> change(job, name, origin, node.ordinal(), more));
+    }
+
+    private void countExisting(SpreadTerm shares) {
+        StateView view = attempt.proposal().view();
+        for (AllocationCursor cursor = view.cursorOfJob(version.key()); cursor.next(); ) {
+            boolean counts =
+                    !cursor.isTerminal() && cursor.group().equals(group.name()) && isSpreadWith(cursor.origin());
+            NodeRow node = counts ? view.node(cursor.nodeId()) : null;
             if (node != null) {
-                change(allocation, node.ordinal(), 1);
+                shares.addExisting(node.ordinal(), attempt.nodes().nodeClass(node.ordinal()));
             }
         }
-    }
-
-    private @Nullable NodeRow nodeOf(Allocation allocation) {
-        return attempt.proposal().view().node(allocation.nodeId());
-    }
-
-    private boolean isOfGroup(Allocation allocation) {
-        return allocation.slot().group().equals(group.name())
-                && allocation.slot().job().equals(version.key());
     }
 
     /**
      * Whether the allocation counts for the spread of this request. Canaries and the allocations that they will replace
      * are spread separately, as only one of the two sets will remain.
      */
-    private boolean isSpreadWith(Allocation allocation) {
-        Allocation.Origin origin = allocation.origin();
+    private boolean isSpreadWith(Allocation.Origin origin) {
         return isOfCanaries
                 ? origin.jobVersion() == version.version()
                         && origin.jobCreateIndex() == version.indexes().createIndex()
@@ -202,12 +198,15 @@ final class GroupTerms implements NodeSearch.Judge {
         return preemptionSelector;
     }
 
-    /** Resets and returns the borrowed array; this object must not be used afterwards. */
-    int[] releaseMarks() {
+    /** Gives back what was borrowed, and returns the marks, all 0; this object must not be used afterwards. */
+    int[] release() {
         for (int i = 0; i < marked.size(); i++) {
             marks[marked.getInt(i)] = 0;
         }
         marked.clear();
+        if (equivalenceSearch != null) {
+            equivalenceSearch.release();
+        }
         return marks;
     }
 
@@ -270,8 +269,8 @@ final class GroupTerms implements NodeSearch.Judge {
         return assignable.on(ordinal, gone, request.ordinal());
     }
 
-    /** Records that the plan adds {@code allocation} to the node (+1) or removes it (-1). */
-    void change(Allocation allocation, int ordinal, int more) {
+    /** Records that the plan adds an allocation of any group to the node (+1) or removes it (-1). */
+    void change(JobKey job, String groupName, Allocation.Origin origin, int ordinal, int more) {
         PreemptionSelector others = preemptionSelector;
         if (others != null) {
             others.forget(ordinal);
@@ -281,8 +280,8 @@ final class GroupTerms implements NodeSearch.Judge {
         }
         EquivalenceSearch search = equivalenceSearch;
         boolean hadAllocations = hasAllocations(ordinal);
-        if (!version.spec().type().isOnEveryNode() && isOfGroup(allocation)) {
-            changeOwn(ordinal, more, isSpreadWith(allocation) ? spread : null);
+        if (!version.spec().type().isOnEveryNode() && groupName.equals(group.name()) && job.equals(version.key())) {
+            changeOwn(ordinal, more, spread != null && isSpreadWith(origin) ? spread : null);
         }
         if (search != null && more < 0) {
             search.forget(); // An allocation that the plan stops may have blocked other nodes as well.
@@ -293,8 +292,10 @@ final class GroupTerms implements NodeSearch.Judge {
     }
 
     private void changeOwn(int ordinal, int more, @Nullable SpreadTerm shares) {
+        if (marks[ordinal] == 0) {
+            marked.addInt(ordinal);
+        }
         marks[ordinal] += more;
-        marked.addInt(ordinal);
         liveCount += more;
         if (shares != null && more > 0) {
             shares.add(ordinal, attempt.nodes().nodeClass(ordinal));
@@ -327,7 +328,7 @@ final class GroupTerms implements NodeSearch.Judge {
 
     private void penalise(int mark) {
         EquivalenceSearch search = equivalenceSearch;
-        if (version.spec().type().isOnEveryNode()) {
+        if (request.where().penalised().isEmpty() || version.spec().type().isOnEveryNode()) {
             return;
         }
         for (String nodeId : request.where().penalised()) { // the order does not matter

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * A planner's copy of the node columns of the latest view, with the placements and stops of the current plan applied.
  * The numbers of a node are adjacent, so that reading them costs one cache miss. Owned by one {@link NodeSearch}.
  *
- * <p>The next view is merged by copying the nodes that it lists as {@link NodeChanges changed} and those that the plan
- * wrote, whatever the size of the fleet. If that list does not reach back far enough, the pages that the two views do
- * not share are compared.
+ * <p>The next view is merged by copying the nodes that it lists as {@link NodeChanges changed} and restoring those that
+ * the plan wrote, whatever the size of the fleet. If that list does not reach back far enough, the pages that the two
+ * views do not share are compared.
  */
 final class NodeColumnCache {
     private static final int FREE_CPU = 0;
@@ -25,10 +25,12 @@ final class NodeColumnCache {
     private static final int ELIGIBLE = 6;
     private static final int IS_WRITTEN = 7; // 1 = the node is in written
     private static final int SHIFT = 3;
+    private static final int WRITTEN_FIELDS = 4;
 
     private static final int ROWS = NodeColumns.PAGE_ROWS;
 
-    private final IntArrayList written = new IntArrayList(); // by the plan
+    // For each node that the plan wrote: its ordinal, and its free CPU, memory and disk in the view.
+    private final IntArrayList written = new IntArrayList();
     private final IntArrayList suspects = new IntArrayList();
     private int[] numbers = {};
     private @Nullable NodeColumns shown;
@@ -53,17 +55,30 @@ final class NodeColumnCache {
         } else {
             mergePages(nodes, before, changed);
         }
-        for (int i = 0; i < written.size(); i++) {
-            numbers[(written.getInt(i) << SHIFT) + IS_WRITTEN] = 0;
-            suspects.addInt(written.getInt(i));
-        }
-        written.clear();
         for (int i = 0; i < suspects.size(); i++) {
             int ordinal = suspects.getInt(i);
             if (ordinal < nodeCount && copy(nodes.page(ordinal >>> NodeColumns.PAGE_SHIFT), ordinal, isOnlyUsageNew)) {
                 changed.addInt(ordinal);
             }
         }
+        revertPlan(changed);
+    }
+
+    /** Restores the nodes that the plan wrote and that were not copied since. */
+    private void revertPlan(IntArrayList changed) {
+        for (int i = 0; i < written.size(); i += WRITTEN_FIELDS) {
+            int ordinal = written.getInt(i);
+            int at = ordinal << SHIFT;
+            if (replace(at + IS_WRITTEN, 0) != 0) {
+                int difference = replace(at + FREE_CPU, written.getInt(i + 1))
+                        | replace(at + FREE_MEMORY, written.getInt(i + 2))
+                        | replace(at + FREE_DISK, written.getInt(i + 3));
+                if (difference != 0) {
+                    changed.addInt(ordinal);
+                }
+            }
+        }
+        written.clear();
     }
 
     private void mergePages(NodeColumns nodes, @Nullable NodeColumns before, IntArrayList changed) {
@@ -87,6 +102,7 @@ final class NodeColumnCache {
         int at = ordinal << SHIFT;
         int row = ordinal & (ROWS - 1);
         copiedCount++;
+        numbers[at + IS_WRITTEN] = 0;
         int difference = replace(at + FREE_CPU, page.freeCpuMhz(row))
                 | replace(at + FREE_MEMORY, page.freeMemoryMb(row))
                 | replace(at + FREE_DISK, page.freeDiskMb(row));
@@ -111,13 +127,16 @@ final class NodeColumnCache {
      */
     void add(int ordinal, int sign, Resources amount) {
         int at = ordinal << SHIFT;
-        numbers[at + FREE_CPU] += sign * amount.cpuMhz();
-        numbers[at + FREE_MEMORY] += sign * amount.memoryMb();
-        numbers[at + FREE_DISK] += sign * amount.diskMb();
         if (numbers[at + IS_WRITTEN] == 0) {
             numbers[at + IS_WRITTEN] = 1;
             written.addInt(ordinal);
+            written.addInt(numbers[at + FREE_CPU]);
+            written.addInt(numbers[at + FREE_MEMORY]);
+            written.addInt(numbers[at + FREE_DISK]);
         }
+        numbers[at + FREE_CPU] += sign * amount.cpuMhz();
+        numbers[at + FREE_MEMORY] += sign * amount.memoryMb();
+        numbers[at + FREE_DISK] += sign * amount.diskMb();
     }
 
     /** Forgets all nodes. */

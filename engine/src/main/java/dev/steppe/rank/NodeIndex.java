@@ -1,6 +1,8 @@
 package dev.steppe.rank;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -13,17 +15,34 @@ import org.agrona.collections.Long2ObjectHashMap;
  * and the nodes of a cell by class and ordinal, until it has enough candidates. The result is therefore within one cell
  * width of the best node: 1 / 4,096 of the capacity on full nodes, 1 / 32 on empty ones.
  *
+ * <p>Work is put off until a search needs it: the nodes of a cell are ordered when the cell is visited, which the cells
+ * of full nodes never are, and a node that is set aside leaves the index only if a search meets it.
+ *
  * <p>Cells are compared in floating point, which is identical on every JVM from 17 on; no such value is stored.
  */
 final class NodeIndex {
     private static final int CELLS = CapacityScale.STEPS * CapacityScale.STEPS;
+    private static final int SPARE_CACHES_MAX = 64;
 
     private final NodeTreaps trees = new NodeTreaps();
-    private final CellIterator order = new CellIterator();
+    private final BitSet aside;
+    private final ArrayDeque<CandidateCache> spareCaches = new ArrayDeque<>();
     private final List<CapacityGrid> grids = new ArrayList<>(); // by capacity
     private final List<CapacityGrid> byNumber = new ArrayList<>();
     private final Long2ObjectHashMap<CapacityGrid> byCapacity = new Long2ObjectHashMap<>(); // never iterated
     private long visitedCount;
+
+    /** An index without nodes that are set aside. */
+    NodeIndex() {
+        this(new BitSet());
+    }
+
+    /**
+     * Searches skip and may remove the nodes in {@code aside}; the caller puts each in again when it clears its bit.
+     */
+    NodeIndex(BitSet aside) {
+        this.aside = aside;
+    }
 
     /** Makes space for nodes below {@code nodeCount}, which must not shrink. */
     void grow(int nodeCount) {
@@ -37,7 +56,8 @@ final class NodeIndex {
         int set = grid.number() * CELLS + cell;
         if (trees.setOf(ordinal) != set || trees.classOf(ordinal) != nodeClass) {
             remove(ordinal);
-            grid.setRoot(cell, trees.add(grid.root(cell), set, ordinal, nodeClass));
+            trees.enqueue(grid.head(cell), set, ordinal, nodeClass);
+            grid.set(cell, grid.root(cell), ordinal);
         }
     }
 
@@ -46,7 +66,30 @@ final class NodeIndex {
         int set = trees.setOf(ordinal);
         if (set != NodeTreaps.NONE) {
             CapacityGrid grid = byNumber.get(set / CELLS);
-            grid.setRoot(set % CELLS, trees.remove(grid.root(set % CELLS), ordinal));
+            int cell = set % CELLS;
+            if (trees.isQueued(ordinal)) {
+                grid.set(cell, grid.root(cell), trees.dequeue(grid.head(cell), ordinal));
+            } else {
+                grid.set(cell, trees.remove(grid.root(cell), ordinal), grid.head(cell));
+            }
+        }
+    }
+
+    /** An empty cache for searches of this index. */
+    CandidateCache borrowCache(CandidateEvaluator candidates) {
+        CandidateCache spare = spareCaches.pollLast();
+        if (spare == null) {
+            return new CandidateCache(candidates);
+        }
+        spare.reuse(candidates);
+        return spare;
+    }
+
+    /** Takes back a cache that is no longer used. */
+    void giveBack(CandidateCache candidateCache) {
+        candidateCache.release();
+        if (spareCaches.size() < SPARE_CACHES_MAX) {
+            spareCaches.addLast(candidateCache);
         }
     }
 
@@ -57,14 +100,12 @@ final class NodeIndex {
      * @param optionsMax number of candidates to collect from one cell
      */
     void search(int requestedCpuMhz, int requestedMemoryMb, int optionsMax, CandidateCache candidateCache) {
-        CandidateEvaluator candidates = candidateCache.candidates();
         candidateCache.open(grids.size());
         for (int i = 0; i < grids.size(); i++) {
             CellCandidates cellCandidates = candidateCache.cell(i);
             if (candidateCache.mayHaveBetter(cellCandidates)) {
                 CapacityGrid grid = grids.get(i);
-                order.begin(grid, requestedCpuMhz, requestedMemoryMb, candidates.isEmptiestFirst());
-                cellCandidates.resume(order);
+                cellCandidates.begin(grid, requestedCpuMhz, requestedMemoryMb);
                 fill(cellCandidates, grid, optionsMax, candidateCache);
                 candidateCache.offer(cellCandidates);
             }
@@ -72,42 +113,57 @@ final class NodeIndex {
     }
 
     private void fill(CellCandidates cellCandidates, CapacityGrid grid, int optionsMax, CandidateCache candidateCache) {
-        for (int cell = order.next(); cell >= 0; cell = order.next()) {
-            cellCandidates.suspend(order.fullness());
-            if (!candidateCache.mayBeBetter(order.fullness())) {
+        while (cellCandidates.isEmpty()) {
+            int cell = cellCandidates.cell(grid);
+            if (!candidateCache.mayHaveBetter(cellCandidates)) {
                 return;
             }
-            look(grid.root(cell), optionsMax, cellCandidates, candidateCache.candidates());
-            if (!cellCandidates.isEmpty()) {
-                return;
+            if (grid.head(cell) != NodeTreaps.NONE) {
+                grid.set(cell, trees.addQueue(grid.root(cell), grid.head(cell)), NodeTreaps.NONE);
             }
-            cellCandidates.markEmpty(cell, order.cost());
+            int next = look(grid, cell, optionsMax, cellCandidates, candidateCache.candidates());
+            if (next == NodeTreaps.NONE) {
+                cellCandidates.passCell();
+            } else {
+                cellCandidates.suspend(trees.keyOf(next));
+            }
         }
-        cellCandidates.end();
     }
 
-    /** Visits the nodes of one cell until enough candidates are found. */
-    private void look(int root, int optionsMax, CellCandidates cellCandidates, CandidateEvaluator candidates) {
+    /** Visits the nodes of one cell until enough candidates are found; returns the first node that is left. */
+    private int look(
+            CapacityGrid grid, int cell, int optionsMax, CellCandidates cellCandidates, CandidateEvaluator candidates) {
         int optionCount = 0;
-        int node = trees.from(root, 0);
+        int node = trees.from(grid.root(cell), cellCandidates.nextKey());
         while (optionCount < optionsMax && node != NodeTreaps.NONE) {
             int nodeClass = trees.classOf(node);
             int wantedClass = candidates.nextClass(nodeClass);
             if (wantedClass == CandidateEvaluator.NO_CLASS) {
-                return;
+                return NodeTreaps.NONE;
             }
             if (wantedClass == nodeClass) {
-                visitedCount++;
-                int fullness = candidates.evaluate(node);
-                if (fullness != CandidateEvaluator.NO_OPTION) {
-                    cellCandidates.add(node, fullness);
-                    optionCount++;
-                }
-                node = trees.next(node);
+                int next = trees.next(node);
+                optionCount += visit(node, cellCandidates, candidates) ? 1 : 0;
+                node = next;
             } else {
-                node = trees.from(root, NodeTreaps.key(wantedClass, 0));
+                node = trees.from(grid.root(cell), NodeTreaps.key(wantedClass, 0));
             }
         }
+        return node;
+    }
+
+    /** Returns whether the node became a candidate. */
+    private boolean visit(int node, CellCandidates cellCandidates, CandidateEvaluator candidates) {
+        if (aside.get(node)) {
+            remove(node);
+            return false;
+        }
+        visitedCount++;
+        int fullness = candidates.evaluate(node);
+        if (fullness != CandidateEvaluator.NO_OPTION) {
+            cellCandidates.add(node, fullness);
+        }
+        return fullness != CandidateEvaluator.NO_OPTION;
     }
 
     /** How many nodes the searches have looked at. */

@@ -16,21 +16,22 @@ final class NodeRowCache {
 
     private @Nullable NodeRow[] rows = {};
     private @Nullable String[] ids = {};
-    private long[] numbers = {}; // the bytes of the id in the upper half, the most allocations in the lower
+    // Two for each node: the bytes of the id in the upper half and the most allocations in the lower; the spec index.
+    private long[] numbers = {};
     private long nodeHash;
     private @Nullable StateView view;
 
     /** Answers for the nodes of this view from now on. */
     void show(StateView next) {
         int nodeCount = next.nodes().nodeCount();
-        if (nodeCount > numbers.length) {
+        if (nodeCount > rows.length) {
             rows = new NodeRow[nodeCount * 2];
             ids = new String[nodeCount * 2];
-            numbers = new long[nodeCount * 2];
+            numbers = new long[nodeCount * 4];
             view = null;
         }
         if (view == null || next.nodeHash() != nodeHash) {
-            Arrays.fill(numbers, 0, nodeCount, UNKNOWN);
+            Arrays.fill(numbers, 0, 2 * nodeCount, UNKNOWN);
             nodeHash = next.nodeHash();
         }
         view = next;
@@ -46,6 +47,11 @@ final class NodeRowCache {
         return Objects.requireNonNull(ids[ordinal]);
     }
 
+    long specIndex(int ordinal) {
+        numbersOf(ordinal);
+        return numbers[2 * ordinal + 1];
+    }
+
     /** {@link PlanSize#ofNodeId} of the node's id. */
     int idBytes(int ordinal) {
         return (int) (numbersOf(ordinal) >>> Integer.SIZE);
@@ -57,13 +63,14 @@ final class NodeRowCache {
     }
 
     private long numbersOf(int ordinal) {
-        if (numbers[ordinal] == UNKNOWN) {
+        if (numbers[2 * ordinal] == UNKNOWN) {
             NodeRow row = Objects.requireNonNull(view).nodeAt(ordinal);
             rows[ordinal] = row;
             ids[ordinal] = row.node().id();
-            numbers[ordinal] = PlanSize.ofNodeId(row.node().id()) << Integer.SIZE
+            numbers[2 * ordinal + 1] = row.specIndex();
+            numbers[2 * ordinal] = PlanSize.ofNodeId(row.node().id()) << Integer.SIZE
                     | Integer.toUnsignedLong(row.node().equipment().allocationsMax());
         }
-        return numbers[ordinal];
+        return numbers[2 * ordinal];
     }
 }

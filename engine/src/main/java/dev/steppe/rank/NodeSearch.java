@@ -32,9 +32,9 @@ final class NodeSearch {
 
     private final Shard shard;
     private final int indexedFrom;
-    private NodeIndex near = new NodeIndex();
-    private NodeIndex far = new NodeIndex();
     private final BitSet aside = new BitSet();
+    private NodeIndex near = new NodeIndex(aside);
+    private NodeIndex far = new NodeIndex(aside);
     private boolean[] isMoved = {}; // nodes whose position in the index may be outdated
     private final IntArrayList moved = new IntArrayList(); // the same nodes, each once, except movedFar
     // Moved nodes outside the shard wait for a search there, or each planner would index the work of all others.
@@ -120,8 +120,8 @@ final class NodeSearch {
 
     private void forget() {
         scannedCount = visitedCount();
-        near = new NodeIndex();
-        far = new NodeIndex();
+        near = new NodeIndex(aside);
+        far = new NodeIndex(aside);
         aside.clear();
         isMoved = new boolean[0];
         moved.clear();
@@ -155,14 +155,16 @@ final class NodeSearch {
         for (int i = 0; i < outdated.size(); i++) {
             int ordinal = outdated.getInt(i);
             isMoved[ordinal] = false;
-            putInPlace(ordinal);
+            if (!aside.get(ordinal)) {
+                putInPlace(ordinal);
+            }
         }
         outdated.clear();
     }
 
     private void putInPlace(int ordinal) {
         boolean isNear = ordinal >= nearFrom && ordinal < nearTo;
-        boolean isOption = columns.isEligible(ordinal) && !aside.get(ordinal);
+        boolean isOption = columns.isEligible(ordinal);
         if (!isNear || !isOption) {
             near.remove(ordinal);
         }
@@ -205,10 +207,12 @@ final class NodeSearch {
         return NONE;
     }
 
-    /** Removes the node from the index until {@link #takeBackIn}, so that the caller can compare it separately. */
+    /**
+     * Hides the node from searches of the index until {@link #takeBackIn}, so that the caller can compare it
+     * separately.
+     */
     void setAside(int ordinal) {
         aside.set(ordinal);
-        arrange(ordinal);
     }
 
     /** Reverts {@link #setAside}. */
@@ -225,6 +229,16 @@ final class NodeSearch {
     private int placeOf(int ordinal) {
         int place = ordinal - nearFrom;
         return place < 0 ? place + nodeCount : place;
+    }
+
+    /** An empty cache for searches of {@link #index}. */
+    CandidateCache borrowCache(boolean isNear, CandidateEvaluator candidates) {
+        return (isNear ? near : far).borrowCache(candidates);
+    }
+
+    /** Reverts {@link #borrowCache}. */
+    void giveBack(boolean isNear, CandidateCache candidateCache) {
+        (isNear ? near : far).giveBack(candidateCache);
     }
 
     /** The up-to-date index of the planner's own shard, or of the rest of the fleet. */

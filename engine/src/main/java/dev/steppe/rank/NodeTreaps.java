@@ -7,10 +7,15 @@ import java.util.Arrays;
  * priorities are hashes of the ordinals, so the shape of a set depends only on its members. Members are also linked
  * with their parents and neighbours. Adding costs O(log n), removing and stepping to the next member O(1), and nothing
  * allocates. The links of a node are adjacent in memory. Source: Seidel and Aragon, Randomized search trees, 1996.
+ *
+ * <p>A node may first wait in an unordered queue of its set, which it enters and leaves in O(1).
  */
 final class NodeTreaps {
     /** No node: the root of an empty set. */
     static final int NONE = -1;
+
+    /** In place of a parent. */
+    private static final int QUEUED = -2;
 
     private static final int LEFT = 0;
     private static final int RIGHT = 1;
@@ -40,14 +45,43 @@ final class NodeTreaps {
     }
 
     /**
-     * Adds a node that is in no set to the set with this {@code root}; returns the new root.
+     * Adds a node that is in no set to the queue that begins with {@code head}; the node is the new head.
      *
      * @param setNumber what {@link #setOf} returns from now on; not negative
      */
-    int add(int root, int setNumber, int node, int nodeClass) {
+    void enqueue(int head, int setNumber, int node, int nodeClass) {
         set(node, CLASS, nodeClass);
         set(node, SET, setNumber);
-        long key = key(nodeClass, node);
+        set(node, PARENT, QUEUED);
+        set(node, PREVIOUS, NONE);
+        link(node, head);
+    }
+
+    /** Whether the member is in the queue of its set. */
+    boolean isQueued(int node) {
+        return get(node, PARENT) == QUEUED;
+    }
+
+    /** Removes a node from the queue with this {@code head}, which must contain it; returns the new head. */
+    int dequeue(int head, int node) {
+        set(node, SET, NONE);
+        link(get(node, PREVIOUS), get(node, NEXT));
+        return node == head ? get(node, NEXT) : head;
+    }
+
+    /** Moves all nodes of a queue into the set with this {@code root}; returns the new root. */
+    int addQueue(int root, int head) {
+        int top = root;
+        for (int node = head; node != NONE; ) {
+            int next = get(node, NEXT);
+            top = add(top, node);
+            node = next;
+        }
+        return top;
+    }
+
+    private int add(int root, int node) {
+        long key = keyOf(node);
         int priority = get(node, PRIORITY);
         int parent = NONE;
         int side = LEFT;
@@ -111,7 +145,8 @@ final class NodeTreaps {
         links[(node << SHIFT) + field] = value;
     }
 
-    private long keyOf(int node) {
+    /** The {@link #key} of a member. */
+    long keyOf(int node) {
         return key(get(node, CLASS), node);
     }
 

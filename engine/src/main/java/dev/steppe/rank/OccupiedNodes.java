@@ -7,9 +7,11 @@ import java.util.Arrays;
  * outdated entry is discarded when it reaches the top. Owned by one {@link EquivalentNodes}.
  */
 final class OccupiedNodes {
+    private static final int[] EMPTY = {};
+
     private final NodeSearch nodes;
-    private int[] ordinals = {};
-    private int[] ranks = {};
+    private int[] ordinals = EMPTY;
+    private int[] ranks = EMPTY;
     private int count;
     private boolean areForgotten;
 

@@ -9,12 +9,14 @@ import java.util.List;
 /**
  * The node of one allocation, and what it gets there.
  *
+ * @param nodeOrdinal that of the node, whose row is rarely in the processor's cache
  * @param score mean of all terms (see {@code engine/docs/reference/scoring.md}), in millionths; at most 1,000,000, and
  *     below -1,000,000 where an attribute value has far more than its share of a spread
  * @param resources amounts, including the CPU of reserved cores
  * @param victims live allocations to preempt; empty unless the request may preempt and no node fits otherwise
  */
-public record PlacementChoice(NodeRow node, int score, Resources resources, Held held, List<Allocation> victims) {
+public record PlacementChoice(
+        NodeRow node, int nodeOrdinal, int score, Resources resources, Held held, List<Allocation> victims) {
     /** Takes an ordered copy. */
     public PlacementChoice {
         victims = victims.isEmpty() ? List.of() : List.copyOf(victims);

@@ -2,6 +2,7 @@ package dev.steppe.rank;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.capacity.NodeFit;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -10,6 +11,7 @@ import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequestCache;
 import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.rank.score.NodeReader;
+import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +86,9 @@ public final class PlacementSearch {
 
     private void forgetGroups() {
         arrangeIndexFor(null);
-        groups.forEach(group -> spareMarks.add(group.releaseMarks()));
+        for (int i = 0; i < groups.size(); i++) {
+            spareMarks.add(groups.get(i).release());
+        }
         groups.clear();
         latestTerms = null;
     }
@@ -184,7 +188,8 @@ public final class PlacementSearch {
             return null;
         }
         int score = terms.scoreWith(given, ordinal, capacity.term(), null);
-        return new PlacementChoice(rows.row(ordinal), score, terms.requestedOn(ordinal), given.held(), capacity.gone());
+        return new PlacementChoice(
+                rows.row(ordinal), ordinal, score, terms.requestedOn(ordinal), given.held(), capacity.gone());
     }
 
     @SuppressWarnings("ReferenceEquality") // An equal object may stand for a node without capacity.
@@ -271,21 +276,23 @@ public final class PlacementSearch {
         return scores;
     }
 
-    /** Adds an allocation with a provisional id to the plan; it must fit on its node. Updates the proposal. */
-    public void place(Allocation provisional) {
-        place(provisional, ordinalOf(provisional.nodeId()));
-    }
-
-    /** Like {@link #place(Allocation)}, for callers that know the ordinal of the node. */
-    public void place(Allocation provisional, int nodeOrdinal) {
-        nodes.take(nodeOrdinal, provisional.resources());
-        attempt().proposal().place(provisional, nodeOrdinal);
-        change(provisional, nodeOrdinal, 1);
+    /** Adds a row of {@code placements} to the plan; it must fit on its node. Updates the proposal. */
+    public void place(PlanPlacements placements, int row) {
+        PlanPlacements.Kind kind = placements.kind(row);
+        int nodeOrdinal = placements.nodeOrdinal(row);
+        nodes.take(nodeOrdinal, kind.resources());
+        attempt().proposal().place(placements, row);
+        change(kind.job(), kind.group(), kind.origin(), nodeOrdinal, 1);
     }
 
     /** The id of the node; cheaper than reading its row. */
     public String nodeId(int nodeOrdinal) {
         return rows.id(nodeOrdinal);
+    }
+
+    /** The {@link NodeRow#specIndex} of the node; cheaper than reading its row. */
+    public long nodeSpecIndex(int nodeOrdinal) {
+        return rows.specIndex(nodeOrdinal);
     }
 
     /** The bytes that the id of the node takes in a plan. */
@@ -321,7 +328,7 @@ public final class PlacementSearch {
      * proposal.
      */
     public void stop(Allocation live) {
-        if (attempt().proposal().stop(live.id()) && !live.isTerminal()) {
+        if (attempt().proposal().stop(live) && !live.isTerminal()) {
             int ordinal = ordinalOf(live.nodeId());
             if (ordinal != NodeSearch.NONE) {
                 nodes.giveBack(ordinal, live.resources());
@@ -332,7 +339,7 @@ public final class PlacementSearch {
 
     /** Reverts {@link #stop}. Updates the proposal. */
     public void keep(Allocation live) {
-        attempt().proposal().keep(live.id());
+        attempt().proposal().keep(live);
         int ordinal = live.isTerminal() ? NodeSearch.NONE : ordinalOf(live.nodeId());
         if (ordinal != NodeSearch.NONE) {
             nodes.takeBack(ordinal, live.resources());
@@ -341,9 +348,13 @@ public final class PlacementSearch {
     }
 
     private void change(Allocation allocation, int ordinal, int more) {
+        change(allocation.slot().job(), allocation.slot().group(), allocation.origin(), ordinal, more);
+    }
+
+    private void change(JobKey job, String group, Allocation.Origin origin, int ordinal, int more) {
         fragments.touch(ordinal);
         for (int i = 0; i < groups.size(); i++) {
-            groups.get(i).change(allocation, ordinal, more);
+            groups.get(i).change(job, group, origin, ordinal, more);
         }
     }
 

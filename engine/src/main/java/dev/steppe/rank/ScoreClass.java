@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 record ScoreClass(@Nullable BitSet classes, List<Integer> spreadValues) {
     private static final int NODES_MIN = 4;
+    private static final List<ScoreClass> ALL_ALIKE = List.of(new ScoreClass(null, List.of()));
 
     private record ScoreKey(int affinity, List<Integer> spreadValues) {}
 
     /** Partitions the classes of a fleet. Empty if there are so many that scanning every node costs less. */
     static List<ScoreClass> of(NodeSearch nodes, @Nullable AffinityTerm affinity, @Nullable SpreadTerm spread) {
         if (affinity == null && spread == null) {
-            return List.of(new ScoreClass(null, List.of()));
+            return ALL_ALIKE;
         }
         Map<ScoreKey, BitSet> byKey = new LinkedHashMap<>(); // in the order of classes
         for (int nodeClass = 0; nodeClass < nodes.classCount(); nodeClass++) {

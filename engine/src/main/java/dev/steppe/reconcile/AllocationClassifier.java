@@ -25,6 +25,8 @@ final class AllocationClassifier {
     private final ReconcileInput reconcileInput;
     private final String group;
     private final Map<Allocation.Origin, Optional<TaskGroup>> groups = new HashMap<>(); // never iterated
+    private Allocation.@Nullable Origin lastOrigin; // neighbours mostly have the same
+    private GroupPolicies lastPolicies = GroupPolicies.OF_SERVICE;
 
     /** What to do about an allocation because of its node and its own status. */
     enum Category {
@@ -51,7 +53,11 @@ final class AllocationClassifier {
 
     /** The policies of the version that it runs; of the current version if that one is not stored. */
     GroupPolicies policiesOf(Allocation allocation) {
-        return groupOf(allocation).map(TaskGroup::policies).orElse(GroupPolicies.OF_SERVICE);
+        if (!allocation.origin().equals(lastOrigin)) {
+            lastOrigin = allocation.origin();
+            lastPolicies = groupOf(allocation).map(TaskGroup::policies).orElse(GroupPolicies.OF_SERVICE);
+        }
+        return lastPolicies;
     }
 
     /** The group in the version that it runs; in the current version if that one is not stored. */

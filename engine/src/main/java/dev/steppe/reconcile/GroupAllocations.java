@@ -32,20 +32,20 @@ final class GroupAllocations {
             .thenComparing(Allocation::id);
 
     final Map<AllocationId, Allocation> untainted;
-    final Map<AllocationId, Allocation> migrating;
-    final Map<AllocationId, Allocation> lost;
-    final Map<AllocationId, Allocation> disconnecting;
+    final Map<AllocationId, Allocation> migrating = new LinkedHashMap<>();
+    final Map<AllocationId, Allocation> lost = new LinkedHashMap<>();
+    final Map<AllocationId, Allocation> disconnecting = new LinkedHashMap<>();
     /** Rescheduled now. */
-    final Map<AllocationId, Allocation> rescheduledNow;
+    final Map<AllocationId, Allocation> rescheduledNow = new LinkedHashMap<>();
     /** Rescheduled later; they keep their names until then. */
-    final Map<AllocationId, Due> rescheduledLater;
+    final Map<AllocationId, Due> rescheduledLater = new LinkedHashMap<>();
     /** The canaries of the current deployment that exist. */
-    final Map<AllocationId, Allocation> canaries;
+    final Map<AllocationId, Allocation> canaries = new LinkedHashMap<>();
     /** Positions of the follow-ups of stopped allocations. */
-    final Map<AllocationId, Integer> followUps; // never iterated
+    final Map<AllocationId, Integer> followUps = new LinkedHashMap<>(); // never iterated
 
     /** Allocations to stop after the promotion of the canaries, as the current version has a lower count. */
-    final Set<AllocationId> leaving; // never iterated
+    final Set<AllocationId> leaving = new HashSet<>(); // never iterated
 
     final DesiredUpdateCounts counts = new DesiredUpdateCounts();
     final AllocationSlots slots;
@@ -61,11 +61,11 @@ final class GroupAllocations {
     private final ReconcileDraft reconcileDraft;
     private final List<Allocation> allocations;
     private final AllocationClassifier allocationClassifier;
-    private final boolean isEmptyGroup; // the group has no allocations
     private final boolean isBatch;
     private final boolean isCanarying;
-    private final Map<AllocationId, Allocation> all;
-    private final Map<AllocationId, Allocation> reconnecting;
+    private final List<Allocation> relevant = new ArrayList<>();
+    private final Map<AllocationId, Allocation> reconnecting = new LinkedHashMap<>();
+    private @Nullable Map<AllocationId, Allocation> relevantById; // replaces the list once canaries are looked up
     private @Nullable ServingVersion serving; // created on demand
     private @Nullable SpecDifference difference; // created on demand
 
@@ -88,44 +88,26 @@ final class GroupAllocations {
         isCanarying = state != null && state.canaries().isWaiting();
         slots = new AllocationSlots(group.count());
         this.allocations = allocations;
-        isEmptyGroup = allocations.isEmpty();
-        untainted = newMap();
-        migrating = newMap();
-        lost = newMap();
-        disconnecting = newMap();
-        rescheduledNow = newMap();
-        rescheduledLater = newMap();
-        canaries = newMap();
-        followUps = newMap();
-        leaving = isEmptyGroup ? Set.of() : new HashSet<>();
-        all = newMap();
-        reconnecting = newMap();
-    }
-
-    /** A map in the order of the allocations; groups without allocations share an immutable one. */
-    private <V> Map<AllocationId, V> newMap() {
-        return isEmptyGroup ? Map.of() : new LinkedHashMap<>();
+        untainted = new LinkedHashMap<>(2 * Math.min(allocations.size(), group.count()));
     }
 
     /** Classifies all allocations of the group. */
     void classify() {
-        if (isEmptyGroup) {
-            return;
-        }
         for (Allocation allocation : allocations) {
             if (isRelevant(allocation)) {
-                all.put(allocation.id(), allocation);
+                relevant.add(allocation);
             }
         }
         stopOldCanaries();
         findCanaries();
-        for (Allocation allocation : all.values()) {
+        List<Allocation> connected = new ArrayList<>(relevant.size());
+        for (Allocation allocation : relevantById == null ? relevant : relevantById.values()) {
             hasCurrent |= isCurrent(allocation);
-            sort(allocation);
+            sort(allocation, connected);
         }
         Deployment active = deploymentContext.active();
-        takeSplit(split(active, List.copyOf(untainted.values()), false), untainted);
-        takeSplit(split(active, migrating.values(), false), null);
+        keep(split(active, connected, false));
+        split(active, migrating.values(), false);
         if (!reconnecting.isEmpty()) {
             reconnect();
         }
@@ -197,7 +179,8 @@ final class GroupAllocations {
     private void stopCanaries(Deployment givenUp) {
         for (Deployment.GroupState state : givenUp.groups()) {
             for (AllocationId id : state.canaries().placed()) {
-                Allocation allocation = state.canaries().promoted() ? null : all.remove(id);
+                Allocation allocation =
+                        state.canaries().promoted() ? null : relevantById().remove(id);
                 if (allocation != null) {
                     reconcileDraft.stop(allocation, StopReason.CANARY, 0);
                     counts.stop++;
@@ -217,7 +200,7 @@ final class GroupAllocations {
         }
         for (Deployment.GroupState state : current.groups()) {
             for (AllocationId id : state.canaries().placed()) {
-                Allocation allocation = all.get(id);
+                Allocation allocation = relevantById().get(id);
                 AllocationClassifier.Category category = allocation == null
                         ? AllocationClassifier.Category.IGNORED
                         : allocationClassifier.of(allocation);
@@ -230,15 +213,24 @@ final class GroupAllocations {
                             allocation,
                             category == AllocationClassifier.Category.LOST ? StopReason.LOST : StopReason.MIGRATING,
                             0);
-                    all.remove(id);
+                    relevantById().remove(id);
                 }
             }
         }
     }
 
-    private void sort(Allocation allocation) {
+    private Map<AllocationId, Allocation> relevantById() {
+        if (relevantById == null) {
+            Map<AllocationId, Allocation> byId = new LinkedHashMap<>();
+            relevant.forEach(allocation -> byId.put(allocation.id(), allocation));
+            relevantById = byId;
+        }
+        return relevantById;
+    }
+
+    private void sort(Allocation allocation, List<Allocation> connected) {
         switch (allocationClassifier.of(allocation)) {
-            case UNTAINTED -> untainted.put(allocation.id(), allocation);
+            case UNTAINTED -> connected.add(allocation);
             case MIGRATING -> migrating.put(allocation.id(), allocation);
             case LOST, EXPIRING -> lost.put(allocation.id(), allocation);
             case DISCONNECTING -> disconnecting.put(allocation.id(), allocation);
@@ -247,21 +239,19 @@ final class GroupAllocations {
         }
     }
 
-    private RescheduleSplit split(
-            @Nullable Deployment active, Collection<Allocation> allocations, boolean isDisconnecting) {
-        return new RescheduleSplit(allocationClassifier, isBatch, reconcileInput.nowMs(), active)
-                .add(allocations, isDisconnecting);
-    }
-
-    /** @param staying its contents are replaced with the allocations that stay; null = ignore them */
-    private void takeSplit(RescheduleSplit split, @Nullable Map<AllocationId, Allocation> staying) {
-        if (staying != null) {
-            staying.clear();
-            staying.putAll(split.untainted);
-        }
+    /** Splits the allocations, and notes those that are rescheduled; returns those that stay. */
+    private List<Allocation> split(
+            @Nullable Deployment active, Collection<Allocation> candidates, boolean isDisconnecting) {
+        RescheduleSplit split = new RescheduleSplit(allocationClassifier, isBatch, reconcileInput.nowMs(), active)
+                .add(candidates, isDisconnecting);
         rescheduledNow.putAll(split.rescheduledNow);
         split.rescheduledLater.forEach(
                 due -> rescheduledLater.put(due.allocation().id(), due));
+        return split.untainted;
+    }
+
+    private void keep(List<Allocation> staying) {
+        staying.forEach(allocation -> untainted.put(allocation.id(), allocation));
     }
 
     private void reconnect() {
@@ -296,9 +286,7 @@ final class GroupAllocations {
         if (disconnecting.isEmpty()) {
             return;
         }
-        RescheduleSplit split = split(active, disconnecting.values(), true);
-        takeSplit(split, null);
-        untainted.putAll(split.untainted);
+        keep(split(active, disconnecting.values(), true));
         List<Due> dues = new ArrayList<>();
         for (Allocation allocation : disconnecting.values()) {
             dues.add(new Due(
@@ -357,13 +345,19 @@ final class GroupAllocations {
         counts.rescheduleLater = rescheduledLater.size();
     }
 
+    /** The untainted allocations and those of {@code others}, each once. The caller owns the list. */
+    List<Allocation> untaintedAnd(List<Map<AllocationId, Allocation>> others) {
+        Map<AllocationId, Allocation> rest = new LinkedHashMap<>();
+        others.forEach(rest::putAll);
+        rest.keySet().removeIf(untainted::containsKey);
+        List<Allocation> union = new ArrayList<>(untainted.values());
+        union.addAll(rest.values());
+        return union;
+    }
+
     /** Registers the names that are in use. */
     private void takeNames() {
-        Map<AllocationId, Allocation> holders = new LinkedHashMap<>(untainted);
-        holders.putAll(migrating);
-        holders.putAll(rescheduledNow);
-        holders.putAll(lost);
-        for (Allocation allocation : holders.values()) {
+        for (Allocation allocation : untaintedAnd(List.of(migrating, rescheduledNow, lost))) {
             if (isCanarying && isCanary(allocation)) {
                 slots.takeForCanary(allocation.slot().ordinal());
             } else {

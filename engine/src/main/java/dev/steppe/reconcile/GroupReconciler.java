@@ -211,15 +211,10 @@ final class GroupReconciler {
 
     /** Collects what to place: replacements for failed and lost allocations, then allocations for free names. */
     private void collectItems() {
-        if (allocations.isEmpty()) {
-            addMissing(0, Map.of());
-            return;
-        }
-        Map<AllocationId, Allocation> held = new HashMap<>(groupAllocations.untainted); // only the size matters
-        held.putAll(groupAllocations.migrating);
-        held.putAll(groupAllocations.rescheduledNow);
+        List<Allocation> held =
+                groupAllocations.untaintedAnd(List.of(groupAllocations.migrating, groupAllocations.rescheduledNow));
         if (isCanarying) {
-            held.values().removeIf(groupAllocations::isCanary);
+            held.removeIf(groupAllocations::isCanary);
         }
         int heldCount = held.size();
         for (Allocation allocation : sorted(groupAllocations.rescheduledNow)) {
@@ -232,7 +227,7 @@ final class GroupReconciler {
             }
         }
         extraCount = Math.max(0, heldCount - Math.max(held.size(), group.count()));
-        addMissing(heldCount, lastHolders());
+        addMissing(heldCount);
     }
 
     /**
@@ -249,12 +244,14 @@ final class GroupReconciler {
      * Adds items until the current and the serving version reach their counts. The name of an allocation that was lost
      * earlier and not replaced then is replaced now, unless it was a canary.
      */
-    private void addMissing(int heldCount, Map<Integer, Allocation> lastHolders) {
+    private void addMissing(int heldCount) {
         boolean isBeside = isCanarying
                 && !deploymentContext.isHalted()
                 && groupAllocations.serving().hasVersionFor(null);
         int servingCount = isBeside ? Math.min(groupAllocations.serving().count(), countMax(null)) : 0;
-        for (int count = heldCount; count < Math.max(group.count(), servingCount); count++) {
+        int wantedCount = Math.max(group.count(), servingCount);
+        Map<Integer, Allocation> lastHolders = heldCount < wantedCount ? lastHolders() : Map.of();
+        for (int count = heldCount; count < wantedCount; count++) {
             boolean isExtra = count >= group.count();
             int ordinal = isExtra ? groupAllocations.slots.nextBeyond(servingCount) : groupAllocations.slots.next();
             Allocation last = lastHolders.isEmpty() ? null : lastHolders.get(ordinal);

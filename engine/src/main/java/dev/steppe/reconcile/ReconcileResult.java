@@ -38,11 +38,13 @@ public record ReconcileResult(
         updates = List.copyOf(updates);
         marks = List.copyOf(marks);
         followUps = List.copyOf(followUps);
-        desiredUpdates = Collections.unmodifiableSortedMap(new TreeMap<>(desiredUpdates));
+        desiredUpdates = desiredUpdates.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(new TreeMap<>(desiredUpdates));
     }
 
     /**
-     * An allocation to place.
+     * Allocations to place, which differ only in their ordinals.
      *
      * @param version the job version to run
      * @param inDeployment whether it counts in the active deployment, or in the one to be created
@@ -51,6 +53,7 @@ public record ReconcileResult(
      * @param canary whether it runs beside the old version until it is promoted
      * @param rescheduled whether it replaces a failed allocation, so that the attempt is counted
      * @param onlyNodeId the only node where it may be placed; empty = any
+     * @param count how many, with ordinals from {@code ordinal} on; 1 unless the job has no allocations
      */
     public record Placement(
             String group,
@@ -61,7 +64,23 @@ public record ReconcileResult(
             Plan.@Nullable Stop stop,
             boolean canary,
             boolean rescheduled,
-            String onlyNodeId) {}
+            String onlyNodeId,
+            int count) {
+
+        /** One allocation. */
+        public Placement(
+                String group,
+                int ordinal,
+                JobVersion version,
+                boolean inDeployment,
+                @Nullable AllocationId previous,
+                Plan.@Nullable Stop stop,
+                boolean canary,
+                boolean rescheduled,
+                String onlyNodeId) {
+            this(group, ordinal, version, inDeployment, previous, stop, canary, rescheduled, onlyNodeId, 1);
+        }
+    }
 
     /** Numbers of changes of one group, as shown to operators. */
     public record DesiredUpdates(

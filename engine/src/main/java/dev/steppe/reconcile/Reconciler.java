@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,6 +33,33 @@ public final class Reconciler {
     /** The changes for the job. Equal inputs give equal results. */
     public static ReconcileResult reconcile(ReconcileInput reconcileInput) {
         return new Reconciler(reconcileInput).result();
+    }
+
+    /**
+     * The changes for a job that is not stopped and has neither allocations nor deployments: every allocation is
+     * missing. They are those of {@link #reconcile}, with one placement for each group, and without the numbers for
+     * operators.
+     */
+    public static ReconcileResult ofNewJob(JobVersion job) {
+        List<TaskGroup> groups = job.spec().groups();
+        boolean mayDeploy = !job.spec().type().runsToCompletion();
+        List<ReconcileResult.Placement> placements = new ArrayList<>(groups.size());
+        List<Plan.GroupGoal> goals = new ArrayList<>();
+        for (int i = 0; i < groups.size(); i++) {
+            TaskGroup group = groups.get(i);
+            if (group.count() > 0) {
+                boolean isDeployed = mayDeploy && !group.update().isNone();
+                placements.add(new ReconcileResult.Placement(
+                        group.name(), 0, job, isDeployed, null, null, false, false, "", group.count()));
+                if (isDeployed) {
+                    goals.add(new Plan.GroupGoal(group.name(), group.count()));
+                }
+            }
+        }
+        Plan.DeploymentChange change =
+                goals.isEmpty() ? Plan.DeploymentChange.NONE : new Plan.DeploymentChange(goals, 0, false);
+        return new ReconcileResult(
+                placements, List.of(), List.of(), List.of(), List.of(), change, null, Collections.emptySortedMap());
     }
 
     private ReconcileResult result() {

@@ -23,7 +23,7 @@ final class RescheduleSplit {
     /** A time that is at most this far ahead counts as reached. */
     private static final long NEAR_MS = 1_000;
 
-    final Map<AllocationId, Allocation> untainted = new LinkedHashMap<>();
+    final List<Allocation> untainted = new ArrayList<>();
     final Map<AllocationId, Allocation> rescheduledNow = new LinkedHashMap<>();
     final List<Due> rescheduledLater = new ArrayList<>();
 
@@ -66,7 +66,7 @@ final class RescheduleSplit {
             if (choice == Choice.CONSIDER || (choice == Choice.KEEP && disconnecting)) {
                 consider(allocation, disconnecting);
             } else if (choice == Choice.KEEP) {
-                untainted.put(allocation.id(), allocation);
+                untainted.add(allocation);
             }
         }
         return this;
@@ -109,7 +109,7 @@ final class RescheduleSplit {
             rescheduledNow.put(allocation.id(), allocation);
             return;
         }
-        untainted.put(allocation.id(), allocation);
+        untainted.add(allocation);
         if (dueMs != Rescheduling.NEVER && allocation.history().followUpEvalId() == 0) {
             rescheduledLater.add(new Due(allocation, dueMs));
         }

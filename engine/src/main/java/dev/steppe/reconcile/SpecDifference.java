@@ -65,7 +65,7 @@ public final class SpecDifference {
      * checked.
      */
     private boolean changesOnlyTimeLimit(Allocation allocation) {
-        JobVersion old = reconcileInput.versionOf(allocation);
+        JobVersion old = job.spec().type().runsToCompletion() ? reconcileInput.versionOf(allocation) : null;
         return old != null
                 && RunLimit.isOnlyRelevantChange(old.spec(), job.spec(), group.name())
                 && reconcileInput.nodes().node(allocation.nodeId()) != null;

@@ -79,7 +79,7 @@ final class NodeColumnCacheTest {
             fleet.commit();
         }
         cache.show(fleet.store().view().nodes(), new IntArrayList());
-        assertEquals(5_000 + 4, cache.copiedCount());
+        assertEquals(5_000 + 3, cache.copiedCount(), "what the plan wrote is restored without reading the view");
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.state.StateStore;
+import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,8 +160,14 @@ final class RankWorld {
                 1,
                 placementChoice.held(),
                 History.NONE);
-        search().place(allocation);
-        return allocation;
+        search().place(
+                        PlanPlacements.of(
+                                allocation,
+                                placementChoice.nodeOrdinal(),
+                                proposal().view()),
+                        0);
+        List<Allocation> placed = proposal().placedOf(request.version().key());
+        return placed.get(placed.size() - 1);
     }
 
     Wish request(JobVersion version) {

@@ -38,6 +38,25 @@ public final class PlanSize {
                 + plan.marks().size()
                 + plan.evictions().size();
         bytes += ROW_BYTES * rowCount;
+        return bytes + (plan.places() instanceof PlaceColumns columns ? ofColumns(columns, plan) : ofPlaces(plan));
+    }
+
+    private static long ofColumns(PlaceColumns columns, Plan plan) {
+        long bytes = columns.size()
+                * ofPlace(Held.NONE, columns.jobVersion() != plan.basis().jobVersion());
+        String group = "";
+        for (int row = 0; row < columns.size(); row++) {
+            bytes += ofNodeId(columns.nodeId(row));
+            if (!columns.group(row).equals(group)) {
+                group = columns.group(row);
+                bytes += ofGroup(group);
+            }
+        }
+        return bytes;
+    }
+
+    private static long ofPlaces(Plan plan) {
+        long bytes = 0;
         String group = "";
         for (int i = 0; i < plan.places().size(); i++) {
             Place place = plan.places().get(i);

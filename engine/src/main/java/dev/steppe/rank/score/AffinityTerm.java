@@ -24,13 +24,13 @@ public final class AffinityTerm {
 
     /** The term of a group; null if it has no affinities. */
     public static @Nullable AffinityTerm of(Job job, TaskGroup group, NodeReader reader, StateView view) {
+        if (!hasAffinities(job, group)) {
+            return null;
+        }
         List<Affinity> all = new ArrayList<>(job.preferences().affinities());
         all.addAll(group.preferences().affinities());
         for (Task task : group.tasks()) {
             all.addAll(task.affinities());
-        }
-        if (all.isEmpty()) {
-            return null;
         }
         List<Predicate<Node>> conditions = all.stream()
                 .map(affinity -> reader.condition(affinity.condition()))
@@ -49,6 +49,16 @@ public final class AffinityTerm {
             }
             return weights == 0 ? 0 : Millionths.of(held, weights);
         }));
+    }
+
+    private static boolean hasAffinities(Job job, TaskGroup group) {
+        for (int i = 0; i < group.tasks().size(); i++) {
+            if (!group.tasks().get(i).affinities().isEmpty()) {
+                return true;
+            }
+        }
+        return !job.preferences().affinities().isEmpty()
+                || !group.preferences().affinities().isEmpty();
     }
 
     /** Whether all nodes of one class have the same term. */

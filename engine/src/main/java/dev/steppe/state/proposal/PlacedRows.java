@@ -4,116 +4,217 @@ import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Held;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.collections.Int2IntHashMap;
-import org.agrona.collections.IntArrayList;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocations that a plan places, by job and by node, in the order of placement. Each row refers to the previous one on
- * its node, once anybody has asked by node. Owned by one {@link ProposedState}.
+ * The allocations that a proposal places, in the order of placement, as ranges of the rows of {@link PlanPlacements}.
+ * Most plans need only amounts, so the links by node and the records are created when they are first read. Owned by one
+ * {@link ProposedState}.
  */
 final class PlacedRows {
-    private static final int NONE = -1;
-    private static final int[] NO_LINKS = {};
+    static final long PROVISIONAL_TERM = Long.MAX_VALUE;
+    private static final Allocation[] NO_RECORDS = {};
+    private static final boolean[] NONE_WITHDRAWN = {};
 
-    private final List<@Nullable Allocation> rows = new ArrayList<>(); // null = withdrawn
-    private final BitSet sequences = new BitSet(); // of the ids of all rows that were not withdrawn
-    private @Nullable Int2IntHashMap lastOn;
-    private final Map<JobKey, IntArrayList> placesOf = new HashMap<>(); // look-up only, never iterated
-    private int[] nodeOrdinals = new int[8];
-    private int[] before = NO_LINKS; // the previous row on the same node; known for the first linkedCount rows
+    private final Map<JobKey, Range> lastOfJob = new HashMap<>(); // look-up only, never iterated
+    private @Nullable Range last;
+    private int count; // with the rows that were withdrawn
+    private int withdrawnCount;
+    private @Nullable Int2ObjectHashMap<Link> lastOn; // by node
     private int linkedCount;
-    private @Nullable JobKey latestJob;
-    private @Nullable IntArrayList latestPlaces; // of the latest job: rows of one job usually come in sequence
 
-    /** Adds an allocation, whose id must be new. */
-    void add(Allocation row, int nodeOrdinal) {
-        int sequence = Math.toIntExact(row.id().sequence());
-        if (sequences.get(sequence)) {
-            throw Invariant.broken("placed twice", row.id().toString());
+    /** Consecutive rows of one plan, which have consecutive ids and positions. */
+    private static final class Range {
+        private final PlanPlacements source;
+        private final int firstRow;
+        private final int firstPosition;
+        private final long firstSequence;
+        private final @Nullable Range before;
+        private @Nullable Range beforeOfJob;
+        private int count;
+        private @Nullable Allocation[] records = NO_RECORDS;
+        private boolean[] isWithdrawn = NONE_WITHDRAWN;
+
+        Range(PlanPlacements source, int firstRow, int firstPosition, long firstSequence, @Nullable Range before) {
+            this.source = source;
+            this.firstRow = firstRow;
+            this.firstPosition = firstPosition;
+            this.firstSequence = firstSequence;
+            this.before = before;
         }
-        int place = rows.size();
-        if (place == nodeOrdinals.length) {
-            nodeOrdinals = Arrays.copyOf(nodeOrdinals, place * 2);
+
+        boolean has(long offset) {
+            return offset >= 0 && offset < count && (offset >= isWithdrawn.length || !isWithdrawn[(int) offset]);
         }
-        sequences.set(sequence);
-        rows.add(row);
-        nodeOrdinals[place] = nodeOrdinal;
-        JobKey job = row.slot().job();
-        if (latestPlaces == null || !job.equals(latestJob)) {
-            latestJob = job;
-            latestPlaces = placesOf.computeIfAbsent(job, unused -> new IntArrayList());
+
+        Allocation record(int offset) {
+            if (offset >= records.length) {
+                records = Arrays.copyOf(records, Math.max(count, 2 * records.length));
+            }
+            Allocation record = records[offset];
+            if (record == null) {
+                AllocationId id = new AllocationId(PROVISIONAL_TERM, firstSequence + offset);
+                record = source.allocation(firstRow + offset, id);
+                records[offset] = record;
+            }
+            return record;
         }
-        latestPlaces.addInt(place);
+    }
+
+    /** A row, and the previous row on its node. */
+    private record Link(Range range, int offset, @Nullable Link before) {
+        boolean isPlaced() {
+            return range.has(offset);
+        }
+    }
+
+    /** Adds a row of {@code source}, whose id has this sequence number. */
+    void add(PlanPlacements source, int row, long sequence) {
+        Range range = last;
+        if (range == null
+                || range.source != source
+                || range.firstRow + range.count != row
+                || range.firstSequence + range.count != sequence) {
+            range = addRange(source, row, sequence);
+        }
+        range.count++;
+        count++;
+    }
+
+    private Range addRange(PlanPlacements source, int row, long sequence) {
+        Range range = new Range(source, row, count, sequence, last);
+        range.beforeOfJob = lastOfJob.put(source.kind(row).job(), range);
+        last = range;
+        return range;
+    }
+
+    /** Adds the only row of {@code source}, which is {@code allocation}; its id must be new. */
+    void add(PlanPlacements source, Allocation allocation) {
+        if (rangeOf(allocation.id()) != null) {
+            throw Invariant.broken("placed twice", allocation.id().toString());
+        }
+        Range range = addRange(source, 0, allocation.id().sequence());
+        range.records = new Allocation[] {allocation};
+        range.count++;
+        count++;
     }
 
     /** Removes an allocation, which must exist. */
     void remove(AllocationId id) {
-        int place = rows.size() - 1;
-        while (place >= 0 && !isAt(place, id)) {
-            place--;
-        }
-        if (place < 0) {
+        Range range = rangeOf(id);
+        if (range == null) {
             throw Invariant.broken("withdrew an allocation that was not placed", id.toString());
         }
-        rows.set(place, null);
-        sequences.clear((int) id.sequence());
+        range.isWithdrawn = Arrays.copyOf(range.isWithdrawn, range.count);
+        range.isWithdrawn[(int) (id.sequence() - range.firstSequence)] = true;
+        withdrawnCount++;
     }
 
-    private boolean isAt(int place, AllocationId id) {
-        Allocation row = rows.get(place);
-        return row != null && row.id().equals(id);
+    private @Nullable Range rangeOf(AllocationId id) {
+        Range range = id.term() == PROVISIONAL_TERM ? last : null;
+        while (range != null && !range.has(id.sequence() - range.firstSequence)) {
+            range = range.before;
+        }
+        return range;
     }
 
-    /** The last row on the node, or {@link #NONE}. Most plans need only amounts, and never pay for the links. */
-    private int lastOn(int nodeOrdinal) {
-        if (rows.isEmpty()) {
-            return NONE;
+    /** The number of rows that were added, which is the position of the next. */
+    int count() {
+        return count;
+    }
+
+    int withdrawnCount() {
+        return withdrawnCount;
+    }
+
+    private @Nullable Link lastOn(int nodeOrdinal) {
+        if (count == 0) {
+            return null;
         }
         if (lastOn == null) {
-            lastOn = new Int2IntHashMap(NONE);
+            lastOn = new Int2ObjectHashMap<>();
         }
-        if (before.length < rows.size()) {
-            before = Arrays.copyOf(before, nodeOrdinals.length);
-        }
-        for (; linkedCount < rows.size(); linkedCount++) {
-            before[linkedCount] = lastOn.put(nodeOrdinals[linkedCount], linkedCount);
+        if (linkedCount < count) {
+            link(lastOn);
         }
         return lastOn.get(nodeOrdinal);
     }
 
-    int countOn(int nodeOrdinal) {
-        int count = 0;
-        for (int place = lastOn(nodeOrdinal); place != NONE; place = before[place]) {
-            count += rows.get(place) == null ? 0 : 1;
+    private void link(Int2ObjectHashMap<Link> links) {
+        List<Range> unlinked = new ArrayList<>(); // the latest first
+        for (Range range = last; range != null && range.firstPosition + range.count > linkedCount; ) {
+            unlinked.add(range);
+            range = range.before;
         }
-        return count;
+        for (int i = unlinked.size() - 1; i >= 0; i--) {
+            Range range = unlinked.get(i);
+            for (int offset = linkedCount - range.firstPosition; offset < range.count; offset++) {
+                int nodeOrdinal = range.source.nodeOrdinal(range.firstRow + offset);
+                links.put(nodeOrdinal, new Link(range, offset, links.get(nodeOrdinal)));
+                linkedCount++;
+            }
+        }
+    }
+
+    int countOn(int nodeOrdinal) {
+        int placedCount = 0;
+        for (Link link = lastOn(nodeOrdinal); link != null; link = link.before()) {
+            placedCount += link.isPlaced() ? 1 : 0;
+        }
+        return placedCount;
     }
 
     /** Appends the allocations on the node to {@code live}. */
     void addOn(int nodeOrdinal, List<Allocation> live) {
         int from = live.size();
-        for (int place = lastOn(nodeOrdinal); place != NONE; place = before[place]) {
-            Allocation row = rows.get(place);
-            if (row != null) {
-                live.add(from, row);
+        for (Link link = lastOn(nodeOrdinal); link != null; link = link.before()) {
+            if (link.isPlaced()) {
+                live.add(from, link.range().record(link.offset()));
+            }
+        }
+    }
+
+    /** Appends the ports, cores and devices of the allocations on the node that have any. */
+    void addHeldOn(int nodeOrdinal, List<Held> all) {
+        for (Link link = lastOn(nodeOrdinal); link != null; link = link.before()) {
+            Held held = link.range().source.held(link.range().firstRow + link.offset());
+            if (link.isPlaced() && !held.isNone()) {
+                all.add(held);
             }
         }
     }
 
     /** Appends the allocations of the job to {@code live}. */
     void addOf(JobKey job, List<Allocation> live) {
-        IntArrayList places = placesOf.get(job);
-        for (int i = 0; places != null && i < places.size(); i++) {
-            Allocation row = rows.get(places.getInt(i));
-            if (row != null) {
-                live.add(row);
+        int from = live.size();
+        for (Range range = lastOfJob.get(job); range != null; range = range.beforeOfJob) {
+            int at = from;
+            for (int offset = 0; offset < range.count; offset++) {
+                if (range.has(offset)) {
+                    live.add(at++, range.record(offset));
+                }
+            }
+        }
+    }
+
+    /** Visits the allocations of the job from {@code fromPosition} on, in no defined order. */
+    void visit(JobKey job, int fromPosition, StateView view, LiveVisitor visitor) {
+        Range range = fromPosition == count ? null : lastOfJob.get(job);
+        for (; range != null && range.firstPosition + range.count > fromPosition; range = range.beforeOfJob) {
+            for (int offset = Math.max(0, fromPosition - range.firstPosition); offset < range.count; offset++) {
+                if (range.has(offset)) {
+                    int row = range.firstRow + offset;
+                    PlanPlacements.Kind kind = range.source.kind(row);
+                    visitor.visit(kind.group(), kind.origin(), view.nodeAt(range.source.nodeOrdinal(row)), 1);
+                }
             }
         }
     }

@@ -1,8 +1,10 @@
 package dev.steppe.state.proposal;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +42,9 @@ public interface ProposedRows {
             return all;
         }
         List<Allocation> holders = new ArrayList<>(all);
-        for (Allocation allocation : view.liveAllocationsOn(nodeOrdinal)) {
-            if (isStopped.test(allocation.id())) {
+        for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); cursor.next(); ) {
+            if (isStopped.test(cursor.id())) {
+                Allocation allocation = cursor.record();
                 holders.removeIf(each -> each.id().equals(allocation.previous())
                         || allocation.held().sharesPartWith(each.held()));
             }
@@ -51,4 +54,14 @@ public interface ProposedRows {
 
     /** Allocations of the job that would be live, in the same order. */
     List<Allocation> liveOf(JobKey job);
+
+    /** Visits the allocations of {@link #liveOf}, in no defined order. */
+    default void visitLive(JobKey job, LiveVisitor visitor) {
+        for (Allocation allocation : liveOf(job)) {
+            NodeRow node = view().node(allocation.nodeId());
+            if (node != null) {
+                visitor.visit(allocation.slot().group(), allocation.origin(), node, 1);
+            }
+        }
+    }
 }

@@ -2,34 +2,55 @@ package dev.steppe.state.proposal;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Held;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A view with the changes of an unfinished plan: the live allocations of the view, less those that the plan stops or
  * preempts, plus those that it places. Owned by one planner, for one attempt.
  *
  * <p>Placed allocations have provisional ids ({@link #nextId}), whose term no stored allocation has. Lists have the
- * order of the view, then that of placement.
+ * order of the view, then that of placement. Only the methods that return allocations create records.
  */
 public final class ProposedState implements ProposedRows {
-    private static final long PROVISIONAL_TERM = Long.MAX_VALUE;
-
     private final StateView view;
-    private final Set<AllocationId> stopped = new HashSet<>(); // look-up only, never iterated
     private final PlacedRows placed = new PlacedRows();
-    private final Map<Kind, Integer> stoppedCounts = new HashMap<>(); // look-up only, never iterated
+    private @Nullable StoppedRows stopped; // null until the first stop
     private long lastSequence;
 
-    /** A group of a job. */
-    private record Kind(JobKey job, String group) {}
+    /** Reports how the live allocations of one job change, so that counts need not be computed again. */
+    public final class Tracker {
+        private final JobKey job;
+        private final int withdrawnCount = placed.withdrawnCount();
+        private int placedCount = placed.count();
+        private int stopCount = stopped == null ? 0 : stopped.changeCount();
+
+        private Tracker(JobKey job) {
+            this.job = job;
+        }
+
+        /** Whether {@link #visitChanges} describes {@code rows}; it does not after a {@link #withdraw}. */
+        public boolean follows(ProposedRows rows) {
+            return rows == ProposedState.this && withdrawnCount == placed.withdrawnCount();
+        }
+
+        /** Visits the changes since the last call, or since this tracker was created. */
+        public void visitChanges(LiveVisitor visitor) {
+            placed.visit(job, placedCount, view, visitor);
+            placedCount = placed.count();
+            if (stopped != null) {
+                stopped.visit(job, stopCount, visitor);
+                stopCount = stopped.changeCount();
+            }
+        }
+    }
 
     /** The view without changes. */
     public ProposedState(StateView view) {
@@ -50,52 +71,67 @@ public final class ProposedState implements ProposedRows {
 
     /** An id for the next allocation that the plan places. */
     public AllocationId nextId() {
-        return new AllocationId(PROVISIONAL_TERM, ++lastSequence);
+        return new AllocationId(PlacedRows.PROVISIONAL_TERM, ++lastSequence);
     }
 
     /** Whether the allocation was placed by the plan, not read from the view. */
     public static boolean isProvisional(AllocationId id) {
-        return id.term() == PROVISIONAL_TERM;
+        return id.term() == PlacedRows.PROVISIONAL_TERM;
     }
 
     /** Stops or preempts an allocation of the view. False if the plan already did so. */
     public boolean stop(AllocationId id) {
-        boolean isNew = stopped.add(id);
-        if (isNew) {
-            countStopped(id, 1);
-        }
-        return isNew;
+        return stops().add(id, view.allocation(id));
     }
 
-    /** Reverts a {@link #stop}. */
+    /** The same for a caller that has the allocation. */
+    public boolean stop(Allocation allocation) {
+        return stops().add(allocation.id(), isProvisional(allocation.id()) ? null : allocation);
+    }
+
+    /** Reverts a {@link #stop(AllocationId)}. */
     public void keep(AllocationId id) {
-        if (!stopped.remove(id)) {
-            throw Invariant.broken("kept an allocation that was not stopped", id.toString());
-        }
-        countStopped(id, -1);
+        stops().remove(id, view.allocation(id));
     }
 
-    private void countStopped(AllocationId id, int more) {
-        Allocation allocation = view.allocation(id);
-        if (allocation != null) {
-            stoppedCounts.merge(
-                    new Kind(allocation.slot().job(), allocation.slot().group()), more, Integer::sum);
+    /** The same for a caller that has the allocation. */
+    public void keep(Allocation allocation) {
+        stops().remove(allocation.id(), isProvisional(allocation.id()) ? null : allocation);
+    }
+
+    private StoppedRows stops() {
+        if (stopped == null) {
+            stopped = new StoppedRows(view);
         }
+        return stopped;
     }
 
     /** Number of allocations of a group that the plan stops or preempts. */
     public int stoppedCount(JobKey job, String group) {
-        return stoppedCounts.getOrDefault(new Kind(job, group), 0);
+        return stopped == null ? 0 : stopped.countOf(job, group);
     }
 
     @Override
     public boolean isStopped(AllocationId id) {
-        return stopped.contains(id);
+        return stopped != null && stopped.contains(id);
+    }
+
+    private boolean isStopped(AllocationCursor cursor) {
+        return stopped != null && stopped.contains(cursor.id());
+    }
+
+    /** Places a row of {@code placements}, whose ordinals are those of the view, under the next provisional id. */
+    public void place(PlanPlacements placements, int row) {
+        placed.add(placements, row, ++lastSequence);
     }
 
     /** Places an allocation with a provisional id. */
     public void place(Allocation allocation) {
-        place(allocation, ordinalOf(allocation));
+        NodeRow node = view.node(allocation.nodeId());
+        if (node == null) {
+            throw Invariant.broken("placed on a node that is not there", allocation.nodeId());
+        }
+        place(allocation, node.ordinal());
     }
 
     /** The same for a caller that knows the ordinal of the node. */
@@ -103,62 +139,78 @@ public final class ProposedState implements ProposedRows {
         if (!isProvisional(allocation.id())) {
             throw Invariant.broken("placed under a stored id", allocation.id().toString());
         }
-        placed.add(allocation, nodeOrdinal);
+        placed.add(PlanPlacements.of(allocation, nodeOrdinal, view), allocation);
     }
 
-    /** Reverts a {@link #place}. */
+    /** Reverts a placement. */
     public void withdraw(AllocationId id) {
         placed.remove(id);
     }
 
-    /** Number of allocations that would be live on the node. Allocates nothing. */
+    /** Number of allocations that would be live on the node. */
     public int liveCountOn(int nodeOrdinal) {
-        int count = view.liveCountOn(nodeOrdinal) + placed.countOn(nodeOrdinal);
-        return stopped.isEmpty() ? count : count - stoppedCountOn(nodeOrdinal);
+        return view.liveCountOn(nodeOrdinal) + placed.countOn(nodeOrdinal) - stoppedCountOn(nodeOrdinal);
     }
 
     /** Whether the plan places or stops anything on the node. */
     public boolean isChangedOn(int nodeOrdinal) {
-        return placed.countOn(nodeOrdinal) > 0 || (!stopped.isEmpty() && stoppedCountOn(nodeOrdinal) > 0);
+        return placed.countOn(nodeOrdinal) > 0 || stoppedCountOn(nodeOrdinal) > 0;
     }
 
     private int stoppedCountOn(int nodeOrdinal) {
-        int count = 0;
-        for (Allocation allocation : view.liveAllocationsOn(nodeOrdinal)) {
-            count += stopped.contains(allocation.id()) ? 1 : 0;
-        }
-        return count;
+        return stopped == null ? 0 : stopped.liveCountOn(nodeOrdinal);
     }
 
     @Override
     public List<Allocation> liveOn(int nodeOrdinal) {
-        List<Allocation> live = new ArrayList<>();
-        for (Allocation allocation : view.liveAllocationsOn(nodeOrdinal)) {
-            if (!stopped.contains(allocation.id())) {
-                live.add(allocation);
-            }
-        }
+        List<Allocation> live = remaining(view.liveCursorOn(nodeOrdinal));
         placed.addOn(nodeOrdinal, live);
         return live;
     }
 
-    @Override
-    public List<Allocation> liveOf(JobKey job) {
-        List<Allocation> live = new ArrayList<>();
-        for (Allocation allocation : view.allocationsOfJob(job)) {
-            if (!allocation.isTerminal() && !stopped.contains(allocation.id())) {
-                live.add(allocation);
+    /** The ports, cores and devices of the allocations of {@link #liveOn} that have any. The caller owns the list. */
+    public List<Held> heldOn(int nodeOrdinal) {
+        List<Held> all = new ArrayList<>();
+        for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); cursor.next(); ) {
+            Held held = cursor.held();
+            if (!held.isNone() && !isStopped(cursor)) {
+                all.add(held);
             }
         }
+        placed.addHeldOn(nodeOrdinal, all);
+        return all;
+    }
+
+    @Override
+    public List<Allocation> liveOf(JobKey job) {
+        List<Allocation> live = remaining(view.cursorOfJob(job));
         placed.addOf(job, live);
         return live;
     }
 
-    private int ordinalOf(Allocation allocation) {
-        var node = view.node(allocation.nodeId());
-        if (node == null) {
-            throw Invariant.broken("placed on a node that is not there", allocation.nodeId());
+    private List<Allocation> remaining(AllocationCursor cursor) {
+        List<Allocation> live = new ArrayList<>();
+        while (cursor.next()) {
+            if (!cursor.isTerminal() && !isStopped(cursor)) {
+                live.add(cursor.record());
+            }
         }
-        return node.ordinal();
+        return live;
+    }
+
+    @Override
+    public void visitLive(JobKey job, LiveVisitor visitor) {
+        for (AllocationCursor cursor = view.cursorOfJob(job); cursor.next(); ) {
+            NodeRow node = cursor.isTerminal() || isStopped(cursor) ? null : view.node(cursor.nodeId());
+            if (node != null) {
+                visitor.visit(cursor.group(), cursor.origin(), node, 1);
+            }
+        }
+        placed.visit(job, 0, view, visitor);
+    }
+
+    /** Tracks the changes of the job from now on. */
+    public Tracker track(JobKey job) {
+        return new Tracker(job);
     }
 }

@@ -28,6 +28,7 @@ import dev.steppe.rank.Shard;
 import dev.steppe.rank.Wish;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
+import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -242,12 +243,18 @@ final class PreemptionPropertyTest {
                 }
                 placementChoice.victims().forEach(search::stop);
                 sequence++;
-                search.place(allocation(
+                Allocation placed = allocation(
                         proposal().nextId(),
                         REQUESTER,
                         placementChoice.node().node().id(),
                         placementChoice.resources(),
-                        placementChoice.held()));
+                        placementChoice.held());
+                search.place(
+                        PlanPlacements.of(
+                                placed,
+                                placementChoice.nodeOrdinal(),
+                                proposal().view()),
+                        0);
             }
             return evictingCount;
         }

@@ -1,0 +1,42 @@
+package dev.steppe.planner;
+
+import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.QuotaShortage;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link PlanDraft} notes about a group that lacked a node or preempted allocations. */
+final class GroupTally {
+    /** The versions that found no node. Never iterated. */
+    final Set<Long> failedVersions = new HashSet<>();
+
+    int unplacedCount;
+
+    /** Had a node, but the plan is all-at-once and incomplete. */
+    int droppedCount;
+
+    /** Known to find no node before any was tried. */
+    int expectedCount;
+
+    int preemptedCount;
+
+    /** Null until an allocation has found no node. */
+    @Nullable
+    Failure failure;
+
+    /** The first limit of the quota that was in the way; null if none. */
+    @Nullable
+    QuotaShortage quotaShortage;
+
+    /** The terms and the verdicts of all nodes when the first allocation of the group found no node. */
+    record Failure(GroupContext terms, FleetVerdicts verdicts) {}
+
+    /** Null if every allocation has a node. */
+    @Nullable
+    GroupFailure report() {
+        return failure == null
+                ? null
+                : failure.verdicts().failure(Math.max(unplacedCount, expectedCount), quotaShortage);
+    }
+}
