@@ -39,7 +39,8 @@ public final class PlannedRegion {
         committer = new PlanCommitter(region::view, region.term());
     }
 
-    private List<CommandOutcome> write(List<Command> commands) {
+    /** Applies the commands. */
+    List<CommandOutcome> write(List<Command> commands) {
         try {
             return region.write(commands);
         } catch (OperatingFault fault) {

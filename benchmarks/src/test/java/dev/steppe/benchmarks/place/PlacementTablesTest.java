@@ -34,6 +34,20 @@ final class PlacementTablesTest {
         assertEquals(2 + 3, lines.size(), lines::toString);
     }
 
+    /** The figures are those of the last release. A change that is meant to place differently must pack as well. */
+    @Test
+    void makesThePlansOfTheRelease() throws Exception {
+        List<String> lines = rows(Printed.by(() -> PlansMain.main(new String[] {"4", "40"})));
+
+        assertEquals(
+                List.of(
+                        "| 0 | 10380 | 3018 | 189 | 1362405000 |",
+                        "| 1 | 6814 | 1938 | 15 | 3069828314 |",
+                        "| 2 | 14319 | 2572 | 454 | 3755176970 |",
+                        "| 3 | 9713 | 1371 | 46 | 3624880197 |"),
+                lines.subList(2, lines.size()));
+    }
+
     @Test
     void comparesDecisionsWithFenzo() throws Exception {
         List<String> lines = rows(Printed.by(() -> FenzoMain.main(new String[] {"1", "300", "4"})));
