@@ -8,8 +8,8 @@ import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.AllocationCursor;
 import java.util.List;
 
 /** Begins and ends the drains of nodes ({@code engine/docs/operate/nodes.md#draining}). */
@@ -82,8 +82,8 @@ final class DrainCommands {
     private static boolean isEmpty(EntryTx entry, NodeRow node) {
         boolean ignoresSystemJobs = node.drains().current() != null
                 && node.drains().current().spec().ignoresSystemJobs();
-        for (Allocation row : entry.state().liveAllocationsOn(node.ordinal())) {
-            JobVersion job = entry.state().job(row.slot().job());
+        for (AllocationCursor row = entry.state().liveCursorOn(node.ordinal()); row.next(); ) {
+            JobVersion job = entry.state().job(row.job());
             if (!ignoresSystemJobs || job == null || !job.spec().type().isOnEveryNode()) {
                 return false;
             }

@@ -17,6 +17,7 @@ import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.HashMap;
 import java.util.List;
@@ -54,12 +55,20 @@ public final class GarbageCollectionRules {
         this.nowMs = nowMs;
     }
 
+    /** False if the allocation is neither {@linkplain #isCollectable(Allocation) collectable} nor ended in silence. */
+    public boolean mayBeDue(AllocationCursor row) {
+        return row.isShuttingDown()
+                || (row.isTerminal() && row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex()));
+    }
+
     /** Whether an allocation may be collected. The first call for a job reads all of its rows. */
     public boolean isCollectable(Allocation row) {
         JobVersion job = state.job(row.slot().job());
         boolean runsToCompletion = job != null && job.spec().type().runsToCompletion();
         long cutoffIndex = runsToCompletion ? cutoffs.batchIndex() : cutoffs.evaluationIndex();
-        if (!row.isTerminal() || row.modifyIndex() > cutoffIndex || isStillRun(state, row)) {
+        if (!row.isTerminal()
+                || row.modifyIndex() > cutoffIndex
+                || isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId())) {
             return false;
         }
         if (job == null) {
@@ -152,12 +161,12 @@ public final class GarbageCollectionRules {
                         .anyMatch(state -> state.canaries().placed().contains(row.id()));
     }
 
-    /** Whether its client may still be running it, and can still report how it ended. */
-    static boolean isStillRun(StateReads state, Allocation row) {
-        ClientStatus client = row.status().client();
+    /** Whether a client may still be running an allocation, and can still report how it ended. */
+    static boolean isStillRun(StateReads state, Allocation.Status status, boolean isShuttingDown, String nodeId) {
+        ClientStatus client = status.client();
         boolean isRunning = client == ClientStatus.RUNNING || client == ClientStatus.UNKNOWN;
-        boolean isHolding = row.isShuttingDown() && state.follows(ApplyRule.HELD_UNTIL_ENDED);
-        return (isRunning || isHolding) && state.node(row.nodeId()) != null;
+        boolean isHolding = isShuttingDown && state.follows(ApplyRule.HELD_UNTIL_ENDED);
+        return (isRunning || isHolding) && state.node(nodeId) != null;
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,12 +32,14 @@ final class JobSummary {
     JobSummary(StateReads state, JobKey key) {
         JobVersion current = state.job(key);
         isOnEveryNode = current != null && current.spec().type().isOnEveryNode();
-        for (Allocation row : state.allocationsOfJob(key)) {
-            lastHolders.put(nameOf(row), row.id());
-            isOver &= row.isTerminal() && !GarbageCollectionRules.isStillRun(state, row);
+        for (AllocationCursor row = state.cursorOfJob(key); row.next(); ) {
+            AllocationId id = row.id();
+            lastHolders.put(nameOf(row.group(), row.ordinal(), row.nodeId(), row.origin()), id);
+            isOver &= row.isTerminal()
+                    && !GarbageCollectionRules.isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId());
             lastIndex = Math.max(lastIndex, row.modifyIndex());
-            if (current != null && !row.isServerTerminal() && isOf(current, row)) {
-                lastOfVersion.put(row.slot().group(), row.id());
+            if (current != null && !row.isServerTerminal() && isOf(current, row.origin())) {
+                lastOfVersion.put(row.group(), id);
             }
             if (!row.isTerminal()) {
                 usedDeployments.add(row.origin().deploymentId());
@@ -52,9 +55,9 @@ final class JobSummary {
         }
     }
 
-    private static boolean isOf(JobVersion job, Allocation row) {
-        return row.origin().jobVersion() == job.version()
-                && row.origin().jobCreateIndex() == job.indexes().createIndex();
+    private static boolean isOf(JobVersion job, Allocation.Origin origin) {
+        return origin.jobVersion() == job.version()
+                && origin.jobCreateIndex() == job.indexes().createIndex();
     }
 
     /** Whether the job has no live allocation, open evaluation or active deployment. */
@@ -69,7 +72,8 @@ final class JobSummary {
 
     /** Whether no younger allocation has the same name. */
     boolean isLastHolder(Allocation row) {
-        return row.id().equals(lastHolders.get(nameOf(row)));
+        Name name = nameOf(row.slot().group(), row.slot().ordinal(), row.nodeId(), row.origin());
+        return row.id().equals(lastHolders.get(name));
     }
 
     /**
@@ -85,11 +89,7 @@ final class JobSummary {
         return usedDeployments.contains(row.id());
     }
 
-    private Name nameOf(Allocation row) {
-        return new Name(
-                row.slot().group(),
-                row.slot().ordinal(),
-                isOnEveryNode ? row.nodeId() : "",
-                row.origin().canary());
+    private Name nameOf(String group, int ordinal, String nodeId, Allocation.Origin origin) {
+        return new Name(group, ordinal, isOnEveryNode ? nodeId : "", origin.canary());
     }
 }

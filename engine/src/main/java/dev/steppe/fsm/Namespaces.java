@@ -12,6 +12,7 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateTx;
 import java.util.SortedSet;
@@ -126,8 +127,9 @@ public final class Namespaces {
         state.forEachOpenEvaluation(evaluation -> names.add(evaluation.job().namespace()));
         state.forEachOpenDeployment(deployment -> names.add(deployment.job().namespace()));
         for (int ordinal = 0; ordinal < state.nodeCount(); ordinal++) {
-            state.liveAllocationsOn(ordinal)
-                    .forEach(row -> names.add(row.slot().job().namespace()));
+            for (AllocationCursor row = state.liveCursorOn(ordinal); row.next(); ) {
+                names.add(row.job().namespace());
+            }
             state.shuttingDownOn(ordinal)
                     .forEach(row -> names.add(row.slot().job().namespace()));
         }

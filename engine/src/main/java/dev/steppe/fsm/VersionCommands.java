@@ -212,9 +212,10 @@ final class VersionCommands {
             return entry.refused(RefusalCode.PARENT_NOT_EVALUATED, kind, key);
         }
         if (command.forceReschedule()) {
-            for (Allocation row : entry.state().allocationsOfJob(key)) {
-                if (row.status().client() == ClientStatus.FAILED
-                        && row.history().next() == null) {
+            for (Allocation row : entry.state()
+                    .cursorOfJob(key)
+                    .records(stored -> stored.status().client() == ClientStatus.FAILED)) {
+                if (row.history().next() == null) {
                     Transition forced = row.history().transition().and(new Transition(false, false, true, false));
                     entry.state()
                             .putAllocation(AllocationRows.with(

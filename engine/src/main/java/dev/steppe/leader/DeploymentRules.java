@@ -13,6 +13,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.reconcile.Rescheduling;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +142,7 @@ final class DeploymentRules {
     private static int healthyCanaryCount(GroupState group, StateView view) {
         int healthyCount = 0;
         for (AllocationId id : group.canaries().placed()) {
-            Allocation row = view.allocation(id);
+            AllocationCursor row = view.cursorAt(id);
             boolean isHealthy = row != null && !row.isTerminal() && row.status().health() == Allocation.Health.HEALTHY;
             healthyCount += isHealthy ? 1 : 0;
         }

@@ -15,6 +15,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,18 +204,18 @@ public final class DeploymentWatcher {
             if (group.unhealthyCount() == 0 || !DeploymentRules.replacesUnhealthy(deployment, group)) {
                 continue;
             }
-            for (Allocation row : current.allocationsOfJob(job)) {
+            for (AllocationCursor row = current.cursorOfJob(job); row.next(); ) {
                 boolean isOfGroup = row.origin().deploymentId() == deploymentId
-                        && row.slot().group().equals(group.group());
+                        && row.group().equals(group.group());
                 boolean isUnhealthy = row.status().health() == Allocation.Health.UNHEALTHY
                         && !row.isServerTerminal()
                         && !(isRun && row.status().client() == Allocation.ClientStatus.COMPLETE);
                 if (!isOfGroup || !isUnhealthy) {
                     continue;
                 }
-                if (version != null && DeploymentRules.isHopeless(row, version)) {
+                if (version != null && DeploymentRules.isHopeless(row.record(), version)) {
                     watched.hopeless = group.group();
-                } else if (!row.history().transition().reschedule()) {
+                } else if (!row.transition().reschedule()) {
                     unhealthy.add(row.id());
                 }
             }
@@ -292,9 +293,9 @@ public final class DeploymentWatcher {
         if (group.isEmpty() || current == null) {
             return "";
         }
-        for (Allocation allocation : current.allocationsOfJob(deployment.job())) {
+        for (AllocationCursor allocation = current.cursorOfJob(deployment.job()); allocation.next(); ) {
             if (allocation.origin().deploymentId() == deployment.id()
-                    && allocation.slot().group().equals(group)
+                    && allocation.group().equals(group)
                     && allocation.status().health() == Allocation.Health.UNHEALTHY) {
                 return "allocation " + allocation.id() + " of group " + group;
             }

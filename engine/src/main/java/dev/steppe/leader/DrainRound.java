@@ -7,16 +7,16 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -33,8 +33,8 @@ final class DrainRound {
     /** Nodes that nothing has to leave any more. */
     final List<String> emptyNodes = new ArrayList<>();
 
-    /** Allocations of services that leave as soon as their group can spare them. */
-    private final TreeMap<JobKey, List<Allocation>> waiting = new TreeMap<>();
+    /** Allocations of services that leave as soon as their group can spare them, each with its group. */
+    private final TreeMap<JobKey, SortedMap<AllocationId, String>> waiting = new TreeMap<>();
 
     private final StateView view;
     private final long nowMs;
@@ -71,55 +71,57 @@ final class DrainRound {
             nextForceMs = Math.min(nextForceMs, drain.forceTimeMs());
         }
         boolean hasOthers = endingNodes.contains(node.node().id());
-        List<Allocation> onEveryNode = new ArrayList<>();
-        for (Allocation row : view.liveAllocationsOn(node.ordinal())) {
+        List<AllocationId> onEveryNode = new ArrayList<>();
+        boolean hasSystemJobs = false;
+        for (AllocationCursor row = view.liveCursorOn(node.ordinal()); row.next(); ) {
             JobType type = typeOf(row);
             if (type.isOnEveryNode()) {
-                onEveryNode.add(row);
+                hasSystemJobs = true;
+                if (!isMarked(row)) {
+                    onEveryNode.add(row.id());
+                }
                 continue;
             }
             hasOthers = true;
-            if (isForced) {
-                leave(row, type);
+            if (isForced && !isMarked(row)) {
+                leave(row.id(), type);
             } else if (type == JobType.SERVICE && isConnected(node) && !isMarked(row)) {
-                waiting.computeIfAbsent(row.slot().job(), key -> new ArrayList<>())
-                        .add(row);
+                waiting.computeIfAbsent(row.job(), key -> new TreeMap<>()).put(row.id(), row.group());
             }
         }
         if (drain != null && drain.spec().ignoresSystemJobs()) {
             onEveryNode.clear();
+            hasSystemJobs = false;
         }
         if (isForced || !hasOthers) {
-            onEveryNode.forEach(row -> leave(row, JobType.SYSTEM));
+            onEveryNode.forEach(id -> leave(id, JobType.SYSTEM));
         }
-        if (!hasOthers && onEveryNode.isEmpty()) {
+        if (!hasOthers && !hasSystemJobs) {
             emptyNodes.add(node.node().id());
         }
     }
 
     /** Takes as many of the waiting allocations as their groups can spare, the oldest first. */
     void spare() {
-        waiting.forEach((key, rows) -> {
+        waiting.forEach((key, groupsById) -> {
             JobVersion job = view.job(key);
             if (job == null || job.stopped()) {
                 return; // Its evaluation stops them.
             }
             TreeMap<String, Integer> servingCounts = new TreeMap<>();
-            for (Allocation row : view.allocationsOfJob(key)) {
+            for (AllocationCursor row = view.cursorOfJob(key); row.next(); ) {
                 if (isServing(row)) {
-                    servingCounts.merge(row.slot().group(), 1, Integer::sum);
+                    servingCounts.merge(row.group(), 1, Integer::sum);
                 }
             }
-            rows.sort(Comparator.comparing(Allocation::id));
-            for (Allocation row : rows) {
-                String name = row.slot().group();
+            groupsById.forEach((id, name) -> {
                 Optional<TaskGroup> group = job.spec().group(name);
                 int servingCount = servingCounts.getOrDefault(name, 0);
                 if (group.isPresent() && servingCount > keptCount(group.get())) {
                     servingCounts.put(name, servingCount - 1);
-                    leave(row, JobType.SERVICE);
+                    leave(id, JobType.SERVICE);
                 }
-            }
+            });
         });
     }
 
@@ -132,7 +134,7 @@ final class DrainRound {
      * Whether the group can rely on it: its client has reported its health, whichever, and it does not leave. A
      * replacement counts from its first report on, so that the next allocation waits for it.
      */
-    private boolean isServing(Allocation row) {
+    private boolean isServing(AllocationCursor row) {
         if (row.isTerminal()
                 || row.status().health() == Health.UNKNOWN
                 || row.status().client() == ClientStatus.UNKNOWN
@@ -147,20 +149,18 @@ final class DrainRound {
         return node.status() == NodeStatus.READY || node.status() == NodeStatus.INITIALIZING;
     }
 
-    private boolean isMarked(Allocation row) {
-        return row.history().transition().migrate() || marked.contains(row.id());
+    private boolean isMarked(AllocationCursor row) {
+        return row.transition().migrate() || marked.contains(row.id());
     }
 
-    private void leave(Allocation row, JobType type) {
-        if (!isMarked(row)) {
-            marked.add(row.id());
-            (type == JobType.BATCH ? stopping : moving).add(row.id());
-        }
+    private void leave(AllocationId id, JobType type) {
+        marked.add(id);
+        (type == JobType.BATCH ? stopping : moving).add(id);
     }
 
     /** The type of its job; a job without a record is treated as a service. */
-    private JobType typeOf(Allocation row) {
-        JobVersion job = view.job(row.slot().job());
+    private JobType typeOf(AllocationCursor row) {
+        JobVersion job = view.job(row.job());
         return job == null ? JobType.SERVICE : job.spec().type();
     }
 }

@@ -277,7 +277,7 @@ final class GarbageCollector {
             }
             case ALLOCATIONS -> {
                 AllocationCursor stored = rows.allocationCursorAt(ordinal);
-                if (!stored.isTerminal()) {
+                if (!rules.mayBeDue(stored)) {
                     return;
                 }
                 Allocation row = stored.record();

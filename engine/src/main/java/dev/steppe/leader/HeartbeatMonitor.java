@@ -8,6 +8,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.reconcile.DisconnectTimeouts;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -346,16 +347,16 @@ public final class HeartbeatMonitor {
      * Whether some allocation on the node may still reconnect; see {@code engine/docs/operate/nodes.md}, Heartbeats.
      */
     private static boolean mayReconnect(StateView view, int ordinal, long nowMs) {
-        for (Allocation row : view.liveAllocationsOn(ordinal)) {
+        for (AllocationCursor row = view.liveCursorOn(ordinal); row.next(); ) {
             Allocation.Origin origin = row.origin();
-            JobVersion version = view.jobVersion(row.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
+            JobVersion version = view.jobVersion(row.job(), origin.jobCreateIndex(), origin.jobVersion());
             Disconnect policy = version == null
                     ? Disconnect.DEFAULT
                     : version.spec()
-                            .group(row.slot().group())
+                            .group(row.group())
                             .map(group -> group.policies().disconnect())
                             .orElse(Disconnect.DEFAULT);
-            if (policy.lostAfterMs() > 0 && !DisconnectTimeouts.isOver(row, policy, nowMs)) {
+            if (policy.lostAfterMs() > 0 && !DisconnectTimeouts.isOver(row.record(), policy, nowMs)) {
                 return true;
             }
         }

@@ -168,7 +168,7 @@ public final class NodeDrainer {
         if (hasNewDrain) {
             findEnding(current);
         }
-        proposed.entrySet().removeIf(entry -> entry.getValue() <= nowMs || hasLeft(current.allocation(entry.getKey())));
+        proposed.entrySet().removeIf(entry -> entry.getValue() <= nowMs || hasLeft(current.cursorAt(entry.getKey())));
         finishing.entrySet().removeIf(entry -> entry.getValue() <= nowMs || !draining.contains(entry.getKey()));
         DrainRound round = new DrainRound(current, nowMs, proposed.keySet(), endingNodes(current, nowMs));
         for (String nodeId : draining) {
@@ -195,19 +195,19 @@ public final class NodeDrainer {
         return row != null && row.eligibility() == Eligibility.DRAINING;
     }
 
-    private static boolean hasLeft(@Nullable Allocation row) {
-        return row == null || row.isTerminal() || row.history().transition().migrate();
+    private static boolean hasLeft(@Nullable AllocationCursor row) {
+        return row == null || row.isTerminal() || row.transition().migrate();
     }
 
     /** The nodes on which clients are still stopping allocations. */
     private Set<String> endingNodes(StateView current, long nowMs) {
         TreeSet<String> nodeIds = new TreeSet<>();
         ending.removeIf(id -> {
-            Allocation row = current.allocation(id);
+            AllocationCursor row = current.cursorAt(id);
             return row == null || !isEnding(row.status()) || row.history().modifyTimeMs() + ENDING_MAX_MS <= nowMs;
         });
         for (AllocationId id : ending) {
-            Allocation row = current.allocation(id);
+            AllocationCursor row = current.cursorAt(id);
             NodeRow node = row == null ? null : current.node(row.nodeId());
             if (row != null && node != null && node.status() != NodeStatus.DOWN) {
                 nodeIds.add(row.nodeId());

@@ -7,7 +7,6 @@ import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
 import dev.steppe.gateway.GatewayMessage.Watch;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
@@ -234,11 +233,11 @@ final class NodeWatches {
         client.changes.addAll(client.delayed);
         client.delayed.clear();
         for (AllocationId id : client.changes) {
-            Allocation row = view.allocation(id);
+            AllocationCursor row = view.cursorAt(id);
             if (row == null || row.isTerminal()) {
                 endedIds.add(id);
             } else {
-                Assignments.add(row, view, assignments, client.delayed);
+                Assignments.add(row.record(), view, assignments, client.delayed);
             }
         }
         client.changes.clear();

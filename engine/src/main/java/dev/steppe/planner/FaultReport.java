@@ -61,16 +61,15 @@ final class FaultReport {
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
             readyCount += view.nodeAt(ordinal).isReady() ? 1 : 0;
         }
-        long liveCount = view.allocationsOfJob(job.key()).stream()
-                .filter(allocation ->
-                        !allocation.isTerminal() && allocation.slot().group().equals(group.name()))
-                .count();
+        int liveCount = view.countOfJob(
+                job.key(),
+                allocation -> !allocation.isTerminal() && allocation.group().equals(group.name()));
         int wantedCount = job.spec().type().isOnEveryNode() ? readyCount : group.count();
         TreeMap<String, Integer> reasons = new TreeMap<>();
         reasons.put(reason, readyCount);
         return new GroupFailure(
                 group.name(),
-                (int) Math.max(0, wantedCount - liveCount),
+                Math.max(0, wantedCount - liveCount),
                 readyCount,
                 readyCount,
                 0,

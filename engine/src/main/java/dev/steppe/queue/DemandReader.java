@@ -17,6 +17,7 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.planner.FeasibleNodeReader;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.GroupRequestCache;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,18 +92,18 @@ final class DemandReader {
             return unplacedCount;
         }
         // The allocations that found a node were dropped with the others.
-        long placedCount = view.allocationsOfJob(job.key()).stream()
-                .filter(allocation -> allocation.slot().group().equals(group.name())
+        int placedCount = view.countOfJob(
+                job.key(),
+                allocation -> allocation.group().equals(group.name())
                         && allocation.origin().jobCreateIndex()
                                 == current.indexes().createIndex()
                         && allocation.origin().jobVersion() == current.version()
-                        && fillsItsSlot(allocation, job))
-                .count();
-        return (int) Math.max(unplacedCount, group.count() - placedCount);
+                        && fillsItsSlot(allocation, job));
+        return Math.max(unplacedCount, group.count() - placedCount);
     }
 
     /** Whether the allocation needs no replacement: it is live, or has done the work of a job that completes. */
-    private static boolean fillsItsSlot(Allocation allocation, Job job) {
+    private static boolean fillsItsSlot(AllocationCursor allocation, Job job) {
         boolean isDone =
                 job.type().runsToCompletion() && allocation.status().client() == Allocation.ClientStatus.COMPLETE;
         return isDone ? !allocation.isServerTerminal() : !allocation.isTerminal();
@@ -120,7 +121,7 @@ final class DemandReader {
         private final Waiter waiter;
         private final JobVersion current;
         private final StateView view;
-        private final List<Allocation> allocations;
+        private final boolean hasAllocations;
         /** Those in which allocations may be placed. */
         private final List<JobVersion> versions;
 
@@ -130,16 +131,18 @@ final class DemandReader {
             this.waiter = waiter;
             this.current = current;
             this.view = view;
-            allocations = view.allocationsOfJob(waiter.job);
+            AllocationCursor allocations = view.cursorOfJob(waiter.job);
+            hasAllocations = allocations.count() > 0;
             boolean mayNeedOlder =
-                    !allocations.isEmpty() && !view.deploymentsOfJob(waiter.job).isEmpty();
+                    hasAllocations && !view.deploymentsOfJob(waiter.job).isEmpty();
             versions = mayNeedOlder ? view.jobVersions(waiter.job) : List.of(current);
-            boolean isRunning = allocations.stream().anyMatch(allocation -> !allocation.isTerminal());
+            boolean isRunning = false;
+            boolean isOutdated = false; // An update that was not due when the job blocked may be by now.
+            while (!isOutdated && allocations.next()) {
+                isRunning |= !allocations.isTerminal();
+                isOutdated = !allocations.isTerminal() && allocations.origin().jobVersion() != current.version();
+            }
             Job job = current.spec();
-            // An update that was not due when the job blocked may be by now.
-            boolean isOutdated = allocations.stream()
-                    .anyMatch(allocation ->
-                            !allocation.isTerminal() && allocation.origin().jobVersion() != current.version());
             boolean mayReplace = isRunning
                     && (isOutdated
                             || job.allAtOnce()
@@ -193,7 +196,7 @@ final class DemandReader {
                     || waiter.row.trigger() == Evaluation.Trigger.MAX_PLAN_ATTEMPTS
                     || job.groups().stream()
                             .anyMatch(group -> !group.needs().volumes().isEmpty())
-                    || (!allocations.isEmpty() && (job.allAtOnce() || needs.isOnePerNode()));
+                    || (hasAllocations && (job.allAtOnce() || needs.isOnePerNode()));
             if (dependsOnJob) {
                 return List.of(waiter.job, needs.group().name());
             }

@@ -45,11 +45,10 @@ final class NodeOffering {
     NodeRoom room(ReclaimRule reclaim) {
         NodeRoom room = rooms.get(reclaim);
         if (room == null) {
-            List<Allocation> gone = reclaim.isNone() ? List.of() : view.liveAllocationsOn(ordinal);
-            room = new NodeRoom(
-                    view,
-                    ordinal,
-                    gone.stream().filter(live -> reclaim.covers(live, view)).toList());
+            List<Allocation> gone = reclaim.isNone()
+                    ? List.of()
+                    : view.liveCursorOn(ordinal).records(live -> reclaim.covers(live, view));
+            room = new NodeRoom(view, ordinal, gone);
             for (ClaimTable.Grant grant : claims.grantsOn(ordinal)) {
                 for (int i = 0; i < grant.count && grant.demand.needs != null; i++) {
                     room.take(grant.demand.needs);

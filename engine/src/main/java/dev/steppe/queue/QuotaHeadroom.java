@@ -206,10 +206,11 @@ final class QuotaHeadroom {
     }
 
     private Usage liveUsage(Waiter waiter) {
-        return view.allocationsOfJob(waiter.job).stream()
-                .filter(allocation -> !allocation.isTerminal())
-                .map(Usage::of)
-                .reduce(Usage.NONE, Usage::plus);
+        Usage sum = Usage.NONE;
+        for (AllocationCursor row = view.cursorOfJob(waiter.job); row.next(); ) {
+            sum = row.isTerminal() ? sum : sum.plus(Usage.of(row.resources(), row.held()));
+        }
+        return sum;
     }
 
     private @Nullable Account accountOf(String namespace) {

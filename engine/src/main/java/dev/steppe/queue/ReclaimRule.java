@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.preempt.PreemptionSearch;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +20,7 @@ record ReclaimRule(int priority, @Nullable JobKey replaced) {
         return priority == 0 && replaced == null;
     }
 
-    boolean covers(Allocation live, StateView view) {
-        return live.slot().job().equals(replaced)
-                || (priority != 0 && PreemptionSearch.isEvictable(live, priority, view));
+    boolean covers(AllocationCursor live, StateView view) {
+        return live.job().equals(replaced) || (priority != 0 && PreemptionSearch.isEvictable(live, priority, view));
     }
 }

@@ -6,7 +6,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.state.StateView;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -19,12 +18,7 @@ final class JobPlacements {
     private JobPlacements() {}
 
     static Placements of(JobKey job, StateView view) {
-        List<Allocation> running = new ArrayList<>();
-        for (Allocation allocation : view.allocationsOfJob(job)) {
-            if (!allocation.isTerminal()) {
-                running.add(allocation);
-            }
-        }
+        List<Allocation> running = view.cursorOfJob(job).records(allocation -> !allocation.isTerminal());
         running.sort(BY_SLOT);
         return new Placements(running, failures(view.evaluationsOfJob(job)));
     }

@@ -8,6 +8,7 @@ import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftGauges;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.replication.Authority;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -56,11 +57,11 @@ public final class RegionGauges {
     }
 
     /** Adds how many rows of each table are in each status. Reads every row. */
-    public RegionGauges addRows(StateView view, Function<Allocation, Allocation.ClientStatus> statusOf) {
+    public RegionGauges addRows(StateView view, Function<AllocationCursor, Allocation.ClientStatus> statusOf) {
         StateContent content = view.content();
         Map<Enum<?>, Integer> counts = new TreeMap<>(Comparator.comparing(Enum::name));
         for (int at = content.allocationFrom(0); at != StateContent.NONE; at = content.allocationFrom(at + 1)) {
-            counts.merge(statusOf.apply(content.allocationAt(at)), 1, Integer::sum);
+            counts.merge(statusOf.apply(content.allocationCursorAt(at)), 1, Integer::sum);
         }
         drain("steppe_allocations", counts);
         for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {

@@ -6,7 +6,9 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +76,16 @@ public interface AllocationCursor {
      */
     boolean hasPlainHistory();
 
+    /** See {@link Allocation#isServerTerminal()}. */
+    default boolean isServerTerminal() {
+        return status().desired() != Allocation.DesiredStatus.RUN;
+    }
+
+    /** See {@link History#transition()}. Allocates, unless the history is plain. */
+    default History.Transition transition() {
+        return hasPlainHistory() ? History.Transition.NONE : history().transition();
+    }
+
     /** See {@link Allocation#isTerminal()}. */
     boolean isTerminal();
 
@@ -82,4 +94,15 @@ public interface AllocationCursor {
 
     /** The whole allocation; allocates about 200 bytes. Records of one allocation are equal, but not identical. */
     Allocation record();
+
+    /** Moves to the end, and returns the allocations on the way that {@code filter} accepts. */
+    default List<Allocation> records(Predicate<AllocationCursor> filter) {
+        List<Allocation> records = new ArrayList<>();
+        while (next()) {
+            if (filter.test(this)) {
+                records.add(record());
+            }
+        }
+        return records;
+    }
 }

@@ -16,7 +16,10 @@ public final class NamespaceUsage {
     /** The usage in {@code state}. Reads every live allocation. */
     public static NamespaceUsage of(StateReads state) {
         NamespaceUsage usage = new NamespaceUsage();
-        state.forEachLiveAllocation(live -> usage.add(live.slot().job().namespace(), Usage.of(live)));
+        state.allocations().forEachOpenOrdinal(ordinal -> {
+            AllocationCursor live = state.cursorAt(ordinal);
+            usage.add(live.job().namespace(), Usage.of(live.resources(), live.held()));
+        });
         return usage;
     }
 

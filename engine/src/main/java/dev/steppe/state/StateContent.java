@@ -12,7 +12,6 @@ import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.volume.Volume;
-import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Page;
 import dev.steppe.state.page.RowRanks;
 import dev.steppe.state.page.Rows;
@@ -140,9 +139,7 @@ public final class StateContent {
 
     /** The same as a cursor, which is at that allocation and has no other. */
     public AllocationCursor allocationCursorAt(int ordinal) {
-        StoredCursor cursor = new StoredCursor(view.allocations(), OrdinalRun.EMPTY);
-        cursor.seek(ordinal);
-        return cursor;
+        return view.cursorAt(ordinal);
     }
 
     /** Number of evaluations. */

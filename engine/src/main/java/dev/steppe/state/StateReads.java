@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -309,6 +310,18 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return ordinal == Rows.ABSENT ? null : allocationAt(ordinal);
     }
 
+    /** The allocation as a cursor that is at it and has no other; null if there is none. */
+    public final @Nullable AllocationCursor cursorAt(AllocationId id) {
+        int ordinal = allocations().find(id.term(), id.sequence());
+        return ordinal == Rows.ABSENT ? null : cursorAt(ordinal);
+    }
+
+    final AllocationCursor cursorAt(int ordinal) {
+        StoredCursor cursor = new StoredCursor(allocations(), OrdinalRun.EMPTY);
+        cursor.seek(ordinal);
+        return cursor;
+    }
+
     final Allocation allocationAt(int ordinal) {
         AllocationRow row = new AllocationRow(allocations());
         row.seek(ordinal);
@@ -336,6 +349,15 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     public final int allocationCountOf(JobKey key) {
         JobSlot slot = slot(key);
         return slot == null ? 0 : slot.allocations().rowCount();
+    }
+
+    /** The number of the job's allocations that {@code filter} accepts; it must not move the cursor. */
+    public final int countOfJob(JobKey key, Predicate<AllocationCursor> filter) {
+        int count = 0;
+        for (AllocationCursor cursor = cursorOfJob(key); cursor.next(); ) {
+            count += filter.test(cursor) ? 1 : 0;
+        }
+        return count;
     }
 
     private List<Allocation> records(OrdinalRun run) {

@@ -10,6 +10,7 @@ import dev.steppe.rank.Victims;
 import dev.steppe.rank.Wish;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.NodeReader;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.Arrays;
@@ -31,7 +32,7 @@ public final class PreemptionSearch implements VictimSearch {
     }
 
     /** Whether {@code live} is unimportant enough to make way for another job of this priority. */
-    public static boolean isEvictable(Allocation live, int priority, StateView view) {
+    public static boolean isEvictable(AllocationCursor live, int priority, StateView view) {
         return priority - ProposedNeighbours.priorityOf(live, view) >= Preemption.PRIORITY_GAP;
     }
 

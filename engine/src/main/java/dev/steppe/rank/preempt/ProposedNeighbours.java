@@ -5,6 +5,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.preempt.Preemption.Neighbours;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.HashMap;
@@ -54,8 +55,8 @@ final class ProposedNeighbours implements Neighbours {
     }
 
     /** The {@link #priority} of one allocation, without a cache. */
-    static int priorityOf(Allocation allocation, StateView view) {
-        JobKey job = allocation.slot().job();
+    static int priorityOf(AllocationCursor allocation, StateView view) {
+        JobKey job = allocation.job();
         JobVersion own = view.jobVersion(
                 job, allocation.origin().jobCreateIndex(), allocation.origin().jobVersion());
         JobVersion version = own == null ? view.job(job) : own;

@@ -3,13 +3,16 @@ package dev.steppe.agent.api;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a job does at present, computed from its allocations and evaluations.
@@ -39,12 +42,14 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         row.spec().groups().stream().map(TaskGroup::name).forEach(name -> groups.put(name, new Counts()));
         long modifyIndex = row.indexes().modifyIndex();
         boolean isRunning = false;
-        for (Allocation allocation : view.allocationsOfJob(row.key())) {
+        for (AllocationCursor allocation = view.cursorOfJob(row.key()); allocation.next(); ) {
+            KeyValue tasks = ReportedTasks.stored(view, allocation.id());
             if (allocation.origin().jobCreateIndex() == row.indexes().createIndex()) {
-                count(groups.computeIfAbsent(allocation.slot().group(), unused -> new Counts()), allocation, view);
+                count(groups.computeIfAbsent(allocation.group(), unused -> new Counts()), allocation, tasks);
                 isRunning |= !allocation.status().client().isTerminal() && !isStoppedUnstarted(allocation);
             }
-            modifyIndex = Math.max(modifyIndex, ReportedTasks.modifyIndex(view, allocation));
+            modifyIndex =
+                    Math.max(modifyIndex, Math.max(allocation.modifyIndex(), tasks == null ? 0 : tasks.modifyIndex()));
         }
         List<Evaluation> evaluations = view.evaluationsOfJob(row.key());
         boolean isPending = false;
@@ -64,12 +69,12 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         return row == null ? 0 : of(view, row).modifyIndex();
     }
 
-    private static boolean isStoppedUnstarted(Allocation allocation) {
+    private static boolean isStoppedUnstarted(AllocationCursor allocation) {
         return allocation.isServerTerminal() && allocation.status().client() == Allocation.ClientStatus.PENDING;
     }
 
-    private static void count(Counts counts, Allocation allocation, StateView view) {
-        switch (ReportedTasks.status(view, allocation)) {
+    private static void count(Counts counts, AllocationCursor allocation, @Nullable KeyValue tasks) {
+        switch (ReportedTasks.status(allocation.status().client(), tasks)) {
             case PENDING -> counts.starting += allocation.isServerTerminal() ? 0 : 1;
             case RUNNING -> counts.running++;
             case COMPLETE -> counts.complete++;

@@ -9,6 +9,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.io.IOException;
 import java.util.LinkedHashSet;
@@ -23,18 +24,19 @@ import org.jspecify.annotations.Nullable;
 public final class ReportedTasks {
     private ReportedTasks() {}
 
-    private static @Nullable KeyValue stored(StateView view, Allocation row) {
-        return view.keyValue(TaskStateKeys.of(row.id()));
+    /** The states of the allocation's tasks as its client stored them; null if it has not. */
+    static @Nullable KeyValue stored(StateView view, AllocationId id) {
+        return view.keyValue(TaskStateKeys.of(id));
     }
 
     /** Whether the client of the allocation has stored the states of its tasks. */
     public static boolean exist(StateView view, Allocation row) {
-        return stored(view, row) != null;
+        return stored(view, row.id()) != null;
     }
 
     /** The last entry that changed the allocation or its tasks. */
     public static long modifyIndex(StateView view, Allocation row) {
-        KeyValue stored = stored(view, row);
+        KeyValue stored = stored(view, row.id());
         return Math.max(row.modifyIndex(), stored == null ? 0 : stored.modifyIndex());
     }
 
@@ -56,8 +58,18 @@ public final class ReportedTasks {
      */
     public static ClientStatus status(StateView view, Allocation row) {
         ClientStatus status = row.status().client();
-        KeyValue stored = status == ClientStatus.RUNNING ? stored(view, row) : null;
-        if (stored == null) {
+        return status == ClientStatus.RUNNING ? status(status, stored(view, row.id())) : status;
+    }
+
+    /** The same without a record. */
+    public static ClientStatus status(StateView view, AllocationCursor row) {
+        ClientStatus status = row.status().client();
+        return status == ClientStatus.RUNNING ? status(status, stored(view, row.id())) : status;
+    }
+
+    /** The same for a caller that has read what is {@link #stored}. */
+    static ClientStatus status(ClientStatus status, @Nullable KeyValue stored) {
+        if (stored == null || status != ClientStatus.RUNNING) {
             return status;
         }
         // Summaries need this for every allocation, so the text is not parsed. Quotes in messages are escaped.
@@ -71,7 +83,7 @@ public final class ReportedTasks {
      * its record of an allocation reports the end without them.
      */
     static @Nullable Map<String, JsonNode> states(StateView view, Allocation row) {
-        KeyValue stored = stored(view, row);
+        KeyValue stored = stored(view, row.id());
         try {
             if (stored == null || !(ApiJson.MAPPER.readTree(stored.value().text()) instanceof ObjectNode json)) {
                 return null;

@@ -23,6 +23,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -76,9 +77,10 @@ final class AllocationRoutes {
                                     content.allocationFrom(0),
                                     at -> at != StateContent.NONE,
                                     at -> content.allocationFrom(at + 1))
-                            .mapToObj(content::allocationAt)
-                            .filter(row -> namespaces.test(row.slot().job().namespace()))
-                            .filter(row -> prefix.matches(row.id()));
+                            .mapToObj(content::allocationCursorAt)
+                            .filter(row -> namespaces.test(row.job().namespace()))
+                            .filter(row -> prefix.matches(row.id()))
+                            .map(AllocationCursor::record);
                     AllocationWriter writer = new AllocationWriter(state.rows());
                     return new Listing<Allocation>(
                                     ApiAllocation.class,

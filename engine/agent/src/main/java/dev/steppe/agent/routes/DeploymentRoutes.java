@@ -140,13 +140,12 @@ final class DeploymentRoutes {
                 state,
                 () -> {
                     AllocationWriter writer = new AllocationWriter(state.rows());
-                    List<Allocation> rows =
-                            deployment == null ? List.of() : state.view().allocationsOfJob(deployment.job());
-                    return JsonList.of(
-                            rows.stream()
-                                    .filter(row -> row.origin().deploymentId() == id)
-                                    .map(writer::stub),
-                            call.query());
+                    List<Allocation> rows = deployment == null
+                            ? List.of()
+                            : state.view()
+                                    .cursorOfJob(deployment.job())
+                                    .records(row -> row.origin().deploymentId() == id);
+                    return JsonList.of(rows.stream().map(writer::stub), call.query());
                 },
                 Table.ALLOCATIONS);
     }

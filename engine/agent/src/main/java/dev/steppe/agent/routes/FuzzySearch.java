@@ -20,6 +20,7 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -112,8 +113,12 @@ final class FuzzySearch {
                     add("tasks", task.name(), key.namespace(), key.id(), group.name());
                 }
             }
-            for (Allocation row : state.view().allocationsOfJob(key)) {
-                add("allocs", row.slot().name(), key.namespace(), ids.text(row.id()));
+            for (AllocationCursor row = state.view().cursorOfJob(key); row.next(); ) {
+                add(
+                        "allocs",
+                        new Allocation.Slot(key, row.group(), row.ordinal()).name(),
+                        key.namespace(),
+                        ids.text(row.id()));
             }
         }
     }

@@ -251,9 +251,9 @@ final class JobReads {
         JobVersion current = state.view().job(call.job());
         long incarnation = current == null ? 0 : current.indexes().createIndex();
         boolean isAll = call.query().flag("all") || current == null;
-        List<Allocation> rows = state.view().allocationsOfJob(call.job()).stream()
-                .filter(row -> isAll || row.origin().jobCreateIndex() == incarnation)
-                .toList();
+        List<Allocation> rows = state.view()
+                .cursorOfJob(call.job())
+                .records(row -> isAll || row.origin().jobCreateIndex() == incarnation);
         AllocationWriter writer = new AllocationWriter(state.rows());
         return rows(call, state, Table.ALLOCATIONS, rows, writer::modifyIndex, writer::stub);
     }

@@ -22,6 +22,7 @@ import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -166,10 +167,9 @@ final class SearchRoutes {
                 for (int at = content.allocationFrom(0);
                         at != StateContent.NONE && found.size() <= MATCHES_MAX;
                         at = content.allocationFrom(at + 1)) {
-                    if (prefix.matches(content.allocationAt(at).id())
-                            && namespaces.test(
-                                    content.allocationAt(at).slot().job().namespace())) {
-                        found.add(ids.text(content.allocationAt(at).id()));
+                    AllocationCursor row = content.allocationCursorAt(at);
+                    if (prefix.matches(row.id()) && namespaces.test(row.job().namespace())) {
+                        found.add(ids.text(row.id()));
                     }
                 }
             }

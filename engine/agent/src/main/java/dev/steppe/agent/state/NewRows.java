@@ -10,7 +10,8 @@ public final class NewRows {
 
     /** The ordinal of the first allocation that was created after entry {@code index}, or {@code NONE}. */
     static int firstAllocationAfter(StateContent rows, long index) {
-        return firstAfter(rows::allocationFrom, at -> rows.allocationAt(at).createIndex(), index);
+        return firstAfter(
+                rows::allocationFrom, at -> rows.allocationCursorAt(at).createIndex(), index);
     }
 
     /** The same for evaluations. */

@@ -2,6 +2,7 @@ package dev.steppe.agent.state;
 
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ final class NodeAllocations {
         for (int at = NewRows.firstAllocationAfter(rows, index);
                 at != StateContent.NONE;
                 at = rows.allocationFrom(at + 1)) {
-            Allocation row = rows.allocationAt(at);
+            AllocationCursor row = rows.allocationCursorAt(at);
             byNode.computeIfAbsent(row.nodeId(), unused -> new ArrayList<>()).add(row.id());
             idCount++;
             visitedCount++;

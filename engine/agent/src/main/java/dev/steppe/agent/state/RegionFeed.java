@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -188,9 +189,9 @@ public final class RegionFeed {
             }
         }
         for (AllocationId id : ReportedTasks.changedAllocations(view)) {
-            Allocation row = view.allocation(id);
+            AllocationCursor row = view.cursorAt(id);
             if (row != null) {
-                touched.add(new Found.OfJob(row.slot().job()));
+                touched.add(new Found.OfJob(row.job()));
                 touched.add(new Found.OfNode(row.nodeId()));
             }
         }
