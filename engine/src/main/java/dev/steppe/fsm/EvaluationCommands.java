@@ -59,10 +59,7 @@ final class EvaluationCommands {
 
     /** The evaluation of a plan is complete, as all of the plan was committed; it was planned on this view. */
     static void complete(EntryTx entry, long evalId, long snapshotIndex) {
-        Evaluation evaluation = entry.state().evaluation(evalId);
-        if (evaluation != null && !evaluation.status().isTerminal()) {
-            conclude(entry, evaluation, new Conclusion(evalId, Evaluation.Status.COMPLETE, snapshotIndex, List.of()));
-        }
+        entry.state().completeEvaluation(evalId, snapshotIndex, entry.index());
     }
 
     /** An evaluation that stays blocked keeps its row; one that ends may be followed by a new blocked evaluation. */

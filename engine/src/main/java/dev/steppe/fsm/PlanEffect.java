@@ -79,10 +79,7 @@ final class PlanEffect {
 
     /** Invalidates plans that were made on an older state of the job's allocations. */
     private void updatePlacementIndex(JobKey key) {
-        JobVersion now = entry.state().job(key);
-        if (now != null) {
-            entry.state().putJob(now.withPlacementIndex(entry.index()));
-        }
+        entry.state().putPlacementIndex(key, entry.index());
     }
 
     /** Creates the follow-up evaluations, with the priority of the planned evaluation. */

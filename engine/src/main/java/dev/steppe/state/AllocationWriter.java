@@ -1,7 +1,6 @@
 package dev.steppe.state;
 
 import dev.steppe.base.Invariant;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.PlaceColumns;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class AllocationWriter {
     final AllocationPages table = new AllocationPages();
-    final GrowingSlot growing = new GrowingSlot();
     private final StateTx tx;
     private final NodeTable nodes;
 
@@ -51,7 +49,7 @@ final class AllocationWriter {
             nodes.take(node.ordinal(), first.resources(), ordinal);
             tx.quotas.onAllocation(false, first);
         }
-        addToJob(first.slot().job(), ordinal + 1 - (to - from), to - from);
+        tx.jobs.addAllocations(first.slot().job(), ordinal + 1 - (to - from), to - from);
     }
 
     /** Adds an allocation whose node may be overcommitted or gone. */
@@ -100,16 +98,9 @@ final class AllocationWriter {
 
     private int append(Allocation row, @Nullable NodeRow node) {
         int ordinal = table.append(row, node == null ? null : node.node());
-        addToJob(row.slot().job(), ordinal, 1);
+        tx.jobs.addAllocations(row.slot().job(), ordinal, 1);
         tx.quotas.onAllocation(false, row);
         return ordinal;
-    }
-
-    private void addToJob(JobKey job, int firstOrdinal, int count) {
-        if (!growing.isOf(job)) {
-            growing.begin(tx.slotOf(job));
-        }
-        growing.add(firstOrdinal, count);
     }
 
     /** The ordinal of the node on which the allocation is shutting down; {@link NameIndex#ABSENT} if there is none. */

@@ -3,7 +3,6 @@ package dev.steppe.state;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Rows;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.RandomAccess;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.ToLongFunction;
 
 /**
  * The rows that changed between two views, each once, in order of their ids. Immutable, and published together with its
@@ -43,7 +41,7 @@ public final class Journal {
             List<JobKey> jobs,
             StateReads state,
             int[] allocations,
-            int[] evaluations,
+            long[] evaluations,
             int[] deployments,
             List<String> keys) {
         this.sinceIndex = sinceIndex;
@@ -51,15 +49,15 @@ public final class Journal {
         this.jobs = List.copyOf(jobs);
         allocationRows = state.allocations();
         this.allocations = OrdinalRun.of(allocations);
-        this.evaluations = ids(evaluations, state.evaluations(), Evaluation::id);
-        this.deployments = ids(deployments, state.deployments(), Deployment::id);
+        this.evaluations = evaluations;
+        this.deployments = ids(deployments, state.deployments());
         this.keys = keys;
     }
 
-    private static <T> long[] ids(int[] ordinals, Rows<T> rows, ToLongFunction<T> idOf) {
+    private static long[] ids(int[] ordinals, Rows<Deployment> rows) {
         long[] ids = ordinals.length == 0 ? NO_IDS : new long[ordinals.length];
         for (int i = 0; i < ids.length; i++) {
-            ids[i] = idOf.applyAsLong(rows.at(ordinals[i]));
+            ids[i] = rows.at(ordinals[i]).id();
         }
         return ids;
     }

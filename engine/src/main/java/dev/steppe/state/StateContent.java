@@ -92,32 +92,32 @@ public final class StateContent {
 
     /** Number of job keys that the state knows, with or without a version. */
     public int jobCount() {
-        return view.jobSlots().rowCount();
+        return view.jobRows().rowCount();
     }
 
     /** Ordinal of the first job from {@code ordinal} on; {@link #NONE} if there is none. */
     public int jobFrom(int ordinal) {
-        return view.jobSlots().next(ordinal);
+        return view.jobRows().next(ordinal);
     }
 
     /** The key of job {@code ordinal}. */
     public JobKey jobKeyAt(int ordinal) {
-        return view.jobSlots().at(ordinal).key();
+        return view.jobAt(ordinal).key();
     }
 
     /** The stored versions of job {@code ordinal}, newest first. */
     public List<JobVersion> jobVersionsAt(int ordinal) {
-        return view.jobSlots().at(ordinal).versions();
+        return view.jobAt(ordinal).versions();
     }
 
     /** The staged version of job {@code ordinal}, or null. */
     public @Nullable StagedSpec stagedAt(int ordinal) {
-        return view.jobSlots().at(ordinal).staged();
+        return view.jobAt(ordinal).staged();
     }
 
     /** Number of jobs before the given one, which must exist. For one thread only. */
     public int jobPlace(JobKey key) {
-        RowRanks known = jobRanks == null ? new RowRanks(view.jobSlots()) : jobRanks;
+        RowRanks known = jobRanks == null ? new RowRanks(view.jobRows()) : jobRanks;
         jobRanks = known;
         return known.of(view.jobOrdinal(key));
     }
@@ -154,7 +154,7 @@ public final class StateContent {
 
     /** Evaluation {@code ordinal}. */
     public Evaluation evaluationAt(int ordinal) {
-        return view.evaluations().at(ordinal);
+        return view.evaluationAt(ordinal).record();
     }
 
     /** Number of deployments. */

@@ -14,7 +14,6 @@ import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
-import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.NodeClass;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,10 +46,7 @@ public final class StateLoader {
         for (int i = 0; i < from.nodeCount(); i++) {
             loader.putNode(from.nodeAt(i), from.classOfNode(i));
         }
-        view.jobSlots().forEachOrdinal(ordinal -> {
-            JobSlot slot = view.jobSlots().at(ordinal);
-            loader.putJob(slot.key(), slot.versions(), slot.staged(), slot.lastLaunchMs());
-        });
+        view.forEachJobRow(job -> loader.putJob(job.key(), job.versions(), job.staged(), job.lastLaunchMs()));
         view.allocations().forEachOrdinal(ordinal -> loader.putAllocation(from.allocationAt(ordinal)));
         view.evaluations().forEachOrdinal(ordinal -> loader.putEvaluation(from.evaluationAt(ordinal)));
         view.deployments().forEachOrdinal(ordinal -> loader.putDeployment(from.deploymentAt(ordinal)));

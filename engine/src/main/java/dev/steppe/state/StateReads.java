@@ -16,14 +16,14 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.model.volume.Volume;
-import dev.steppe.state.page.NameIndex;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Page;
 import dev.steppe.state.page.Rows;
 import dev.steppe.state.table.AllocationRow;
 import dev.steppe.state.table.AllocationShape;
 import dev.steppe.state.table.ChildRows;
-import dev.steppe.state.table.JobSlot;
+import dev.steppe.state.table.EvaluationRow;
+import dev.steppe.state.table.JobRow;
 import dev.steppe.state.table.KeyValueRows;
 import dev.steppe.state.table.NodeColumns;
 import dev.steppe.state.table.NodeRows;
@@ -36,22 +36,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Look-ups shared by published views and the running transaction. They return null for unknown ids; lists and
- * iterations have a defined order. Allocations are stored as columns, so every call that returns one creates its
- * record.
+ * iterations have a defined order. Allocations, most evaluations and most job versions are stored as columns, so a call
+ * that returns one creates its record.
  */
 public abstract sealed class StateReads implements VerifyView permits StateView, StateTx {
     abstract NodeRows nodeRows();
 
-    /** Ordinal of the job's slot; {@link NameIndex#ABSENT} if the job is unknown. */
-    abstract int jobOrdinal(JobKey key);
+    /** The row of the job, valid until the next read or write; null if the job is unknown. */
+    abstract @Nullable JobRow jobRow(JobKey key);
 
-    abstract Rows<JobSlot> jobSlots();
+    abstract Rows<Object> jobRows();
 
     abstract ChildRows childRows();
 
     abstract Rows<AllocationShape> allocations();
 
-    abstract Rows<Evaluation> evaluations();
+    abstract Rows<Object> evaluations();
 
     abstract Rows<Deployment> deployments();
 
@@ -215,38 +215,38 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     @Override
     public final @Nullable JobVersion job(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot == null ? null : slot.current();
+        JobRow job = jobRow(key);
+        return job == null ? null : job.current();
     }
 
     @Override
     public final @Nullable JobVersion jobVersion(JobKey key, long version) {
-        JobSlot slot = slot(key);
-        return slot == null ? null : slot.version(version);
+        JobRow job = jobRow(key);
+        return job == null ? null : job.version(version);
     }
 
     @Override
     public final @Nullable JobVersion jobVersion(JobKey key, long createIndex, long version) {
-        JobSlot slot = slot(key);
-        return slot == null ? null : slot.version(createIndex, version);
+        JobRow job = jobRow(key);
+        return job == null ? null : job.version(createIndex, version);
     }
 
     /** Stored versions of the job, newest first; the first one is current. */
     public final List<JobVersion> jobVersions(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot == null ? List.of() : slot.history();
+        JobRow job = jobRow(key);
+        return job == null ? List.of() : job.history();
     }
 
     @Override
     public final @Nullable JobVersion stableVersion(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot == null ? null : slot.stable();
+        JobRow job = jobRow(key);
+        return job == null ? null : job.stable();
     }
 
     /** The staged version of the job, or null. */
     public final @Nullable StagedSpec staged(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot == null ? null : slot.staged();
+        JobRow job = jobRow(key);
+        return job == null ? null : job.staged();
     }
 
     /** Log times of old entries and the highest removed allocation id. */
@@ -256,8 +256,8 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     /** The latest launch time of a periodic job that was launched or skipped, Unix milliseconds; 0 = none. */
     public final long lastLaunchMs(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot == null ? 0 : slot.lastLaunchMs();
+        JobRow job = jobRow(key);
+        return job == null ? 0 : job.lastLaunchMs();
     }
 
     /**
@@ -265,8 +265,8 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
      * {@code toIndex}].
      */
     public final boolean isPlacedBetween(JobKey key, long afterIndex, long toIndex) {
-        JobSlot slot = slot(key);
-        OrdinalRun run = slot == null ? OrdinalRun.EMPTY : slot.allocations();
+        JobRow job = jobRow(key);
+        OrdinalRun run = job == null ? OrdinalRun.EMPTY : job.allocations();
         AllocationRow row = new AllocationRow(allocations());
         int from = 0;
         int to = run.rowCount(); // ids ascend with the log index
@@ -288,20 +288,27 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     /** The current versions of the jobs that name {@code parent}, which need not exist, in no defined order. */
     public final List<JobVersion> childrenOf(JobKey parent) {
-        return childRows().of(parent, jobSlots());
+        return childRows().of(parent, jobRows());
     }
 
     /** Visits the current version of every job, ordered by key. Sorts all keys on each call: not for hot paths. */
     public final void forEachJob(Consumer<JobVersion> visitor) {
         List<JobVersion> rows = new ArrayList<>();
-        jobSlots().forEachOrdinal(ordinal -> {
-            JobVersion row = jobSlots().at(ordinal).current();
-            if (row != null) {
-                rows.add(row);
+        forEachJobRow(job -> {
+            JobVersion current = job.current();
+            if (current != null) {
+                rows.add(current);
             }
         });
         rows.sort((left, right) -> left.key().compareTo(right.key()));
         rows.forEach(visitor);
+    }
+
+    /** Visits the row of every job, in order of appearance. */
+    final void forEachJobRow(Consumer<JobRow> visitor) {
+        Rows<Object> rows = jobRows();
+        JobRow row = new JobRow(rows);
+        rows.forEachOrdinal(ordinal -> visitor.accept(row.at(rows, ordinal)));
     }
 
     @Override
@@ -335,20 +342,20 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     @Override
     public final List<Allocation> allocationsOfJob(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot == null ? List.of() : records(slot.allocations());
+        JobRow job = jobRow(key);
+        return job == null ? List.of() : records(job.allocations());
     }
 
     @Override
     public final AllocationCursor cursorOfJob(JobKey key) {
-        JobSlot slot = slot(key);
-        return new StoredCursor(allocations(), slot == null ? OrdinalRun.EMPTY : slot.allocations());
+        JobRow job = jobRow(key);
+        return new StoredCursor(allocations(), job == null ? OrdinalRun.EMPTY : job.allocations());
     }
 
     @Override
     public final int allocationCountOf(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot == null ? 0 : slot.allocations().rowCount();
+        JobRow job = jobRow(key);
+        return job == null ? 0 : job.allocations().rowCount();
     }
 
     /** The number of the job's allocations that {@code filter} accepts; it must not move the cursor. */
@@ -373,22 +380,31 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     @Override
     public final @Nullable Evaluation evaluation(long evalId) {
         int ordinal = evaluations().find(0, evalId);
-        return ordinal == Rows.ABSENT ? null : evaluations().at(ordinal);
+        return ordinal == Rows.ABSENT ? null : evaluationAt(ordinal).record();
+    }
+
+    /** The row of the evaluation at {@code ordinal}, which must exist. */
+    final EvaluationRow evaluationAt(int ordinal) {
+        EvaluationRow row = new EvaluationRow(evaluations());
+        row.seek(ordinal);
+        return row;
     }
 
     /** Evaluations of the job, ordered by id. */
     public final List<Evaluation> evaluationsOfJob(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot == null ? List.of() : list(slot.evaluations(), evaluations()::at);
+        JobRow job = jobRow(key);
+        return job == null
+                ? List.of()
+                : list(job.evaluations(), ordinal -> evaluationAt(ordinal).record());
     }
 
     /**
      * Whether the job has a live allocation or a PENDING or BLOCKED evaluation. Reads one bit for each row of the job.
      */
     public final boolean isUnderWay(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot != null
-                && (isAnyOpen(slot.evaluations(), evaluations()) || isAnyOpen(slot.allocations(), allocations()));
+        JobRow job = jobRow(key);
+        return job != null
+                && (isAnyOpen(job.evaluations(), evaluations()) || isAnyOpen(job.allocations(), allocations()));
     }
 
     private static boolean isAnyOpen(OrdinalRun run, Rows<?> rows) {
@@ -402,7 +418,9 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     /** Visits every PENDING or BLOCKED evaluation, ordered by id. */
     public final void forEachOpenEvaluation(Consumer<Evaluation> visitor) {
-        evaluations().forEachOpen(visitor);
+        evaluations()
+                .forEachOpenOrdinal(
+                        ordinal -> visitor.accept(evaluationAt(ordinal).record()));
     }
 
     @Override
@@ -413,18 +431,13 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     @Override
     public final List<Deployment> deploymentsOfJob(JobKey key) {
-        JobSlot slot = slot(key);
-        return slot == null ? List.of() : list(slot.deployments(), deployments()::at);
+        JobRow job = jobRow(key);
+        return job == null ? List.of() : list(job.deployments(), deployments()::at);
     }
 
     /** Visits every non-terminal deployment, ordered by id. */
     public final void forEachOpenDeployment(Consumer<Deployment> visitor) {
         deployments().forEachOpen(visitor);
-    }
-
-    final @Nullable JobSlot slot(JobKey key) {
-        int ordinal = jobOrdinal(key);
-        return ordinal == Rows.ABSENT ? null : jobSlots().at(ordinal);
     }
 
     private static <T> List<T> list(OrdinalRun run, IntFunction<T> rowAt) {

@@ -5,16 +5,18 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.time.Timeline;
+import dev.steppe.state.page.Cells;
 import dev.steppe.state.page.PageCopies;
 import dev.steppe.state.page.Rows;
 import dev.steppe.state.table.AllocationShape;
 import dev.steppe.state.table.ChildRows;
 import dev.steppe.state.table.JobIndex;
-import dev.steppe.state.table.JobSlot;
+import dev.steppe.state.table.JobRow;
 import dev.steppe.state.table.KeyValueRows;
 import dev.steppe.state.table.NodeRows;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a region after entry {@link #index()}, with the journal of changes since the previous view. Immutable,
@@ -29,10 +31,10 @@ public final class StateView extends StateReads {
     private final PageCopies copies;
     private final NodeRows nodeRows;
     private final JobIndex jobOrdinals;
-    private final Rows<JobSlot> jobSlots;
+    private final Rows<Object> jobRows;
     private final ChildRows childRows;
     private final Rows<AllocationShape> allocations;
-    private final Rows<Evaluation> evaluations;
+    private final Rows<Object> evaluations;
     private final Rows<Deployment> deployments;
     private final Settings settings;
     private final KeyValueRows keyValueRows;
@@ -48,8 +50,8 @@ public final class StateView extends StateReads {
         stateHash = tx.stateHash();
         nodeHash = tx.nodeHash();
         nodeRows = tx.nodeRows();
-        jobOrdinals = tx.jobOrdinals();
-        jobSlots = tx.jobSlots();
+        jobOrdinals = tx.jobs.index();
+        jobRows = tx.jobRows();
         childRows = tx.childRows();
         allocations = tx.allocations();
         evaluations = tx.evaluations();
@@ -108,15 +110,16 @@ public final class StateView extends StateReads {
 
     /** Number of jobs that the state knows, with or without a version; numbered from 0 in order of appearance. */
     public int jobCount() {
-        return jobSlots.rowCount();
+        return jobRows.rowCount();
     }
 
     /** The current versions of the jobs with numbers [{@code from}, {@code to}); jobs without a version are omitted. */
     public List<JobVersion> jobsBetween(int from, int to) {
         List<JobVersion> jobs = new ArrayList<>(to - from);
-        int end = jobSlots.ordinalOf(to);
-        for (int i = jobSlots.next(jobSlots.ordinalOf(from)); i != Rows.ABSENT && i < end; i = jobSlots.next(i + 1)) {
-            JobVersion job = jobSlots.at(i).current();
+        JobRow row = new JobRow(jobRows);
+        int end = jobRows.ordinalOf(to);
+        for (int i = jobRows.next(jobRows.ordinalOf(from)); i != Rows.ABSENT && i < end; i = jobRows.next(i + 1)) {
+            JobVersion job = row.at(jobRows, i).current();
             if (job != null) {
                 jobs.add(job);
             }
@@ -129,15 +132,21 @@ public final class StateView extends StateReads {
      * if that has fewer jobs. Costs one comparison for every 256 jobs, and one for each job in a page that changed.
      */
     public boolean hasSameJobs(StateView other, int from, int to) {
-        if (jobSlots == other.jobSlots) {
+        if (jobRows == other.jobRows) {
             return true;
         }
-        int first = jobSlots.ordinalOf(from);
-        int end = jobSlots.ordinalOf(to);
-        return other.jobSlots.rowCount() >= to
-                && first == other.jobSlots.ordinalOf(from)
-                && end == other.jobSlots.ordinalOf(to)
-                && jobSlots.areAlike(other.jobSlots, first, end);
+        int first = jobRows.ordinalOf(from);
+        int end = jobRows.ordinalOf(to);
+        Cells scratch = new Cells();
+        return other.jobRows.rowCount() >= to
+                && first == other.jobRows.ordinalOf(from)
+                && end == other.jobRows.ordinalOf(to)
+                && jobRows.areAlike(
+                        other.jobRows,
+                        first,
+                        end,
+                        ordinal -> jobAt(ordinal).fingerprint(scratch)
+                                == other.jobAt(ordinal).fingerprint(scratch));
     }
 
     /**
@@ -160,13 +169,24 @@ public final class StateView extends StateReads {
     }
 
     @Override
+    @Nullable
+    JobRow jobRow(JobKey key) {
+        int ordinal = jobOrdinal(key);
+        return ordinal == Rows.ABSENT ? null : jobAt(ordinal);
+    }
+
+    /** Ordinal of the job's row; {@link Rows#ABSENT} if the job is unknown. */
     int jobOrdinal(JobKey key) {
-        return jobOrdinals.find(key, jobSlots());
+        return jobOrdinals.find(key, jobRows);
+    }
+
+    JobRow jobAt(int ordinal) {
+        return new JobRow(jobRows).at(jobRows, ordinal);
     }
 
     @Override
-    Rows<JobSlot> jobSlots() {
-        return jobSlots;
+    Rows<Object> jobRows() {
+        return jobRows;
     }
 
     @Override
@@ -180,7 +200,7 @@ public final class StateView extends StateReads {
     }
 
     @Override
-    Rows<Evaluation> evaluations() {
+    Rows<Object> evaluations() {
         return evaluations;
     }
 

@@ -3,12 +3,12 @@ package dev.steppe.state;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.time.Epoch;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.state.table.AllocationRow;
+import dev.steppe.state.table.EvaluationRow;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -72,7 +72,7 @@ final class TimelineRecorder {
             visitBoth(visitor, allocation.createIndex(), allocation.modifyIndex());
         });
         state.evaluations().forEachOrdinal(ordinal -> {
-            Evaluation row = state.evaluations().at(ordinal);
+            EvaluationRow row = state.evaluationAt(ordinal);
             visitBoth(visitor, row.createIndex(), row.modifyIndex());
         });
         state.deployments().forEachOrdinal(ordinal -> {
@@ -99,8 +99,6 @@ final class TimelineRecorder {
     }
 
     private static void forEachVersion(StateReads state, Consumer<JobVersion> visitor) {
-        state.jobSlots()
-                .forEachOrdinal(
-                        ordinal -> state.jobSlots().at(ordinal).versions().forEach(visitor));
+        state.forEachJobRow(job -> job.versions().forEach(visitor));
     }
 }

@@ -10,10 +10,15 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.page.Rows;
 import dev.steppe.state.table.AllocationPages;
+import dev.steppe.state.table.EvaluationPages;
+import dev.steppe.state.table.JobPages;
+import dev.steppe.state.table.JobRow;
+import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.KeyValueRows;
 import dev.steppe.state.table.NodeColumns;
 import dev.steppe.state.table.RowHash;
@@ -42,7 +47,12 @@ public final class StateRecount {
         }
         return RowHash.combined(
                 nodes,
-                sum(state.jobSlots(), ordinal -> RowHash.of(state.jobSlots().at(ordinal))),
+                sum(state.jobRows(), ordinal -> {
+                    JobSlot slot = new JobRow(state.jobRows())
+                            .at(state.jobRows(), ordinal)
+                            .slot();
+                    return state.follows(ApplyRule.HASHES_SHAPES) ? JobPages.hashAsColumns(slot) : RowHash.of(slot);
+                }),
                 sum(
                         state.allocations(),
                         ordinal -> state.follows(ApplyRule.HASHES_SHAPES)
@@ -50,7 +60,10 @@ public final class StateRecount {
                                 : RowHash.of(state.allocationAt(ordinal))),
                 sum(
                         state.evaluations(),
-                        ordinal -> RowHash.of(state.evaluations().at(ordinal))),
+                        ordinal -> state.follows(ApplyRule.HASHES_SHAPES)
+                                ? EvaluationPages.hashAsColumns(
+                                        state.evaluationAt(ordinal).record())
+                                : RowHash.of(state.evaluationAt(ordinal).record())),
                 sum(
                         state.deployments(),
                         ordinal -> RowHash.of(state.deployments().at(ordinal))),
@@ -132,7 +145,9 @@ public final class StateRecount {
         }
         state.forEachJob(row -> responses.addAll(jobAnswer(state, row.key())));
         state.allocations().forEachOrdinal(ordinal -> responses.add(state.allocationAt(ordinal)));
-        addAll(responses, state.evaluations());
+        state.evaluations()
+                .forEachOrdinal(
+                        ordinal -> responses.add(state.evaluationAt(ordinal).record()));
         addAll(responses, state.deployments());
         state.forEachOpenEvaluation(responses::add);
         state.forEachOpenDeployment(responses::add);
@@ -170,11 +185,13 @@ public final class StateRecount {
                     () -> "not in the journal: " + row);
         });
         journal.allocations().forEach(id -> assertTrue(after.allocation(id).modifyIndex() > before.index()));
-        assertNames(
-                before.evaluations(),
-                after.evaluations(),
-                boxed(journal.evaluations()),
-                row -> after.evaluations().at(row).id());
+        Set<Object> evaluations = boxed(journal.evaluations());
+        after.evaluations().forEachOrdinal(ordinal -> {
+            Evaluation row = after.evaluationAt(ordinal).record();
+            assertTrue(
+                    row.equals(before.evaluation(row.id())) || evaluations.contains(row.id()),
+                    () -> "not in the journal: " + row);
+        });
         assertNames(
                 before.deployments(),
                 after.deployments(),

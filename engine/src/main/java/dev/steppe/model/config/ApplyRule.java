@@ -188,7 +188,10 @@ public enum ApplyRule {
      */
     PENDING_REPORTS_RECONNECT(2),
 
-    /** What the allocations of a plan share enters the state's hash once. Before, each is hashed as a whole record. */
+    /**
+     * What the allocations of a plan share enters the state's hash once, and plain jobs and evaluations enter it as
+     * columns. Before, each row is hashed as a whole record.
+     */
     HASHES_SHAPES(2),
 
     /** Servers may be marked as non-voting. Before, a leader would promote or remove them like any learner. */

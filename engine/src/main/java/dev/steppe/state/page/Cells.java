@@ -30,6 +30,10 @@ public final class Cells {
         putCell(2 * column + 1, (int) ((value - low) >> Integer.SIZE));
     }
 
+    public long number(int column) {
+        return number(cell(2 * column), cell(2 * column + 1));
+    }
+
     /** The number that has these two cells. */
     static long number(int low, int high) {
         return ((long) high << Integer.SIZE) + low;

@@ -3,6 +3,7 @@ package dev.steppe.state.page;
 import dev.steppe.base.Invariant;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,17 +103,17 @@ public final class Rows<T> {
     }
 
     /**
-     * Whether the rows [{@code from}, {@code to}) have the same hashes as in {@code other}, which must have at least as
-     * many ordinals. A page that both share costs one comparison.
+     * Whether this table and {@code other} have rows at the same ordinals of [{@code from}, {@code to}), and
+     * {@code isAlike} accepts each. A page that both share costs one comparison.
      */
-    public boolean areAlike(Rows<T> other, int from, int to) {
+    public boolean areAlike(Rows<T> other, int from, int to, IntPredicate isAlike) {
         int ordinal = from;
         while (ordinal < to) {
             int pageIndex = Page.pageOf(ordinal);
             int end = Math.min(to, (pageIndex + 1) << Page.SHIFT);
             boolean isShared = tree.find(pageIndex) == other.tree.find(pageIndex);
             for (; !isShared && ordinal < end; ordinal++) {
-                if (hashAt(ordinal) != other.hashAt(ordinal)) {
+                if (has(ordinal) ? !other.has(ordinal) || !isAlike.test(ordinal) : other.has(ordinal)) {
                     return false;
                 }
             }

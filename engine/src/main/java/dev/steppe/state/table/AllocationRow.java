@@ -13,9 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layout of a stored allocation ({@code engine/DESIGN.md#an-allocation-in-memory}): its id, an
- * {@link AllocationShape}, and the columns below. {@link #split} writes the columns of a record, and an instance reads
- * them. Numbers are stored as differences, so that most are 0 or fit 32 bits; every value of a record can be stored.
+ * The layout of a stored allocation ({@code engine/DESIGN.md#rows-in-memory}): its id, an {@link AllocationShape}, and
+ * the columns below. {@link #split} writes the columns of a record, and an instance reads them. Numbers are stored as
+ * differences, so that most are 0 or fit 32 bits; every value of a record can be stored.
  *
  * <p>The numbers of the columns are part of the state's hash.
  */

@@ -1,5 +1,6 @@
 package dev.steppe.state.table;
 
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.state.page.NameIndex;
@@ -7,6 +8,7 @@ import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Rows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,29 +32,28 @@ public final class ChildRows {
     }
 
     /** The current versions of the children, given the jobs of the same state. O(children). */
-    public List<JobVersion> of(JobKey parent, Rows<JobSlot> jobs) {
+    public List<JobVersion> of(JobKey parent, Rows<Object> jobs) {
         int ordinal = ordinals.get(parent);
         OrdinalRun run = ordinal == NameIndex.ABSENT
                 ? OrdinalRun.EMPTY
                 : families.at(ordinal).jobs();
         List<JobVersion> children = new ArrayList<>();
+        JobRow row = new JobRow(jobs);
         for (int i = 0; i < run.rowCount(); i++) {
-            JobVersion child = childIn(jobs.orNull(run.at(i)), parent);
-            if (child != null) {
-                children.add(child);
+            if (isChild(run.at(i), parent, jobs)) {
+                children.add(Objects.requireNonNull(row.at(jobs, run.at(i)).current()));
             }
         }
         return children;
     }
 
-    /** The current version in {@code slot}, which is of the parent's namespace, if it is a child; null otherwise. */
-    static @Nullable JobVersion childIn(@Nullable JobSlot slot, JobKey parent) {
-        return slot != null && parentIdOf(slot).equals(parent.id()) ? slot.current() : null;
+    /** Whether there is a job at {@code ordinal}, which is of the parent's namespace, and it is a child. */
+    static boolean isChild(int ordinal, JobKey parent, Rows<Object> jobs) {
+        return parentIdOf(JobRow.specOf(jobs.orNull(ordinal))).equals(parent.id());
     }
 
     /** Empty if the job has no parent, or no version. */
-    static String parentIdOf(JobSlot slot) {
-        JobVersion current = slot.current();
-        return current == null ? "" : current.spec().lineage().parentId();
+    static String parentIdOf(@Nullable Job spec) {
+        return spec == null ? "" : spec.lineage().parentId();
     }
 }

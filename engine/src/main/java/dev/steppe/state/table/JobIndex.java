@@ -37,22 +37,22 @@ public final class JobIndex {
     }
 
     /** The ordinal of the job in {@code rows}, or {@link Rows#ABSENT}. Any thread that may read these rows. */
-    public int find(JobKey key, Rows<JobSlot> rows) {
+    public int find(JobKey key, Rows<Object> rows) {
         int hash = key.hashCode();
         for (int position = firstOf(hash); ; position = after(position)) {
             long entry = entries.getOpaque(position);
             if (entry == 0) {
                 return Rows.ABSENT;
             }
-            JobSlot slot = hashOf(entry) == hash ? rows.orNull(ordinalOf(entry)) : null;
-            if (slot != null && slot.key().equals(key)) {
+            Object row = hashOf(entry) == hash ? rows.orNull(ordinalOf(entry)) : null;
+            if (row != null && JobRow.keyOf(row).equals(key)) {
                 return ordinalOf(entry);
             }
         }
     }
 
     /** Adds a job that was just appended to {@code rows}; returns the index to use from now on. Amortised O(1). */
-    public JobIndex add(JobKey key, int ordinal, Rows<JobSlot> rows) {
+    public JobIndex add(JobKey key, int ordinal, Rows<Object> rows) {
         int hash = key.hashCode();
         boolean isWorn = 2 * usedCount >= entries.length() || staleCount(hash, rows) > STALE_MAX;
         JobIndex index = isWorn ? rebuilt(rows) : this;
@@ -60,7 +60,7 @@ public final class JobIndex {
         return index;
     }
 
-    private int staleCount(int hash, Rows<JobSlot> rows) {
+    private int staleCount(int hash, Rows<Object> rows) {
         int count = 0;
         for (int position = firstOf(hash); entries.getPlain(position) != 0; position = after(position)) {
             long entry = entries.getPlain(position);
@@ -69,11 +69,12 @@ public final class JobIndex {
         return count;
     }
 
-    private JobIndex rebuilt(Rows<JobSlot> rows) {
+    private JobIndex rebuilt(Rows<Object> rows) {
         JobIndex fresh = new JobIndex(Math.max(CAPACITY_MIN, Integer.highestOneBit(3 * rows.rowCount()) * 2));
+        boolean hasAll = rows.rowCount() == rows.ordinalCount();
         for (int position = 0; position < entries.length(); position++) {
             long entry = entries.getPlain(position);
-            if (entry != 0 && rows.has(ordinalOf(entry))) {
+            if (entry != 0 && (hasAll || rows.has(ordinalOf(entry)))) {
                 fresh.put(entry);
             }
         }

@@ -1,7 +1,7 @@
 package dev.steppe.state.table;
 
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.state.page.NameIndex;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.RowTable;
@@ -15,42 +15,49 @@ import org.jspecify.annotations.Nullable;
  * Indexes jobs by their current versions, so that nobody scans the job table for the children of a parent or for the
  * jobs that run on every node. Owned by the thread of the transaction.
  */
-public final class JobLookups {
+final class JobLookups {
     private final TreeSet<JobKey> onEveryNode = new TreeSet<>();
     private final RowTable<Family> families = new RowTable<>();
     private ChildRows children = new ChildRows(NameIndex.empty(), families.rows());
 
     /** Jobs whose current version runs on every node, ordered; read-only. */
-    public SortedSet<JobKey> onEveryNode() {
+    SortedSet<JobKey> onEveryNode() {
         return onEveryNode;
     }
 
     /** The children, with the writes of this batch. */
-    public ChildRows children() {
+    ChildRows children() {
         return children;
     }
 
-    /**
-     * The job at {@code ordinal} of {@code jobs} has other versions than {@code before}, which is null if it is new.
-     */
-    public void onVersions(@Nullable JobSlot before, int ordinal, Rows<JobSlot> jobs) {
-        JobSlot slot = jobs.at(ordinal);
-        JobVersion current = slot.current();
-        if (current != null && current.spec().type().isOnEveryNode()) {
-            onEveryNode.add(slot.key());
-        } else {
-            onEveryNode.remove(slot.key());
+    /** Whether a job with this current specification, which may be null, is in an index. */
+    static boolean isIndexed(@Nullable Job spec) {
+        return isOnEveryNode(spec) || !ChildRows.parentIdOf(spec).isEmpty();
+    }
+
+    private static boolean isOnEveryNode(@Nullable Job spec) {
+        return spec != null && spec.type().isOnEveryNode();
+    }
+
+    /** The job at {@code ordinal} of {@code jobs} was written; its current specification was {@code before}. */
+    void onWrite(int ordinal, @Nullable Job before, Rows<Object> jobs) {
+        JobKey key = JobRow.keyOf(jobs.at(ordinal));
+        Job spec = JobRow.specOf(jobs.at(ordinal));
+        if (isOnEveryNode(spec)) {
+            onEveryNode.add(key);
+        } else if (isOnEveryNode(before)) {
+            onEveryNode.remove(key);
         }
-        String formerParentId = before == null ? "" : ChildRows.parentIdOf(before);
-        String parentId = ChildRows.parentIdOf(slot);
+        String formerParentId = ChildRows.parentIdOf(before);
+        String parentId = ChildRows.parentIdOf(spec);
         if (parentId.equals(formerParentId)) {
             return;
         }
         if (!formerParentId.isEmpty()) {
-            removeChild(new JobKey(slot.key().namespace(), formerParentId), jobs);
+            removeChild(new JobKey(key.namespace(), formerParentId), jobs);
         }
         if (!parentId.isEmpty()) {
-            addChild(new JobKey(slot.key().namespace(), parentId), ordinal);
+            addChild(new JobKey(key.namespace(), parentId), ordinal);
         }
     }
 
@@ -75,7 +82,7 @@ public final class JobLookups {
     }
 
     /** Amortised O(1): the row numbers of former children are dropped when they are the majority. */
-    private void removeChild(JobKey parent, Rows<JobSlot> jobs) {
+    private void removeChild(JobKey parent, Rows<Object> jobs) {
         NameIndex<JobKey> ordinals = children.ordinals;
         int ordinal = ordinals.get(parent);
         Family family = families.rows().at(ordinal);
@@ -86,7 +93,7 @@ public final class JobLookups {
         } else {
             OrdinalRun run = family.jobs();
             if (2 * childCount < run.rowCount()) {
-                run = run.retain(job -> ChildRows.childIn(jobs.orNull(job), parent) != null);
+                run = run.retain(job -> ChildRows.isChild(job, parent, jobs));
             }
             families.replace(ordinal, new Family(run, childCount), 0, false);
         }
@@ -94,7 +101,7 @@ public final class JobLookups {
     }
 
     /** Ends the batch: {@link #children()} may then be shared with readers. */
-    public void endBatch() {
+    void endBatch() {
         families.endBatch();
     }
 }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that the state stores under one job key. Immutable. Exists from the first row on that refers to the job,
- * even if that is a staged version that never became current.
+ * even if that is a staged version that never became current. That of a plain job is created on demand
+ * ({@link JobRow}).
  *
  * @param versions newest first, by incarnation, then by number; the first one is current; may be empty. Includes
  *     versions that are kept only because live allocations run them, see {@link #history()}
@@ -156,6 +157,11 @@ public record JobSlot(
     /** The same with these versions, newest first, and this staged version. */
     public JobSlot withAll(List<JobVersion> newVersions, @Nullable StagedSpec newStaged) {
         return new JobSlot(key, newVersions, newStaged, allocations, evaluations, deployments, lastLaunchMs);
+    }
+
+    /** The same with the {@code count} allocations from ordinal {@code first} on. */
+    public JobSlot withAllocations(int first, int count) {
+        return withRows(allocations.withRange(first, count), evaluations, deployments);
     }
 
     /** The same with one more evaluation. */

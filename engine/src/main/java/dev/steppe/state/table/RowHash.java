@@ -9,6 +9,7 @@ import dev.steppe.codec.PlacementCodecs;
 import dev.steppe.codec.RolloutCodecs;
 import dev.steppe.codec.ValueCodec;
 import dev.steppe.codec.ValueWriter;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
@@ -17,6 +18,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.page.Cells;
+import java.util.stream.LongStream;
 
 /**
  * Computes 64-bit hashes of rows from their fields, equal in every process
@@ -28,6 +30,13 @@ public final class RowHash implements ValueWriter {
     private static final long GAMMA = 0x9E3779B97F4A7C15L;
     private static final long MIX_1 = 0xBF58476D1CE4E5B9L;
     private static final long MIX_2 = 0x94D049BB133111EBL;
+
+    private static final int FIRST_COLUMN_FACTOR = 4;
+
+    /** Odd, so that a change of one number always changes the hash. */
+    private static final long[] FACTORS = LongStream.range(0, FIRST_COLUMN_FACTOR + Cells.NUMBERS_MAX)
+            .map(position -> mix(0, position) | 1)
+            .toArray();
 
     private long hash;
 
@@ -107,6 +116,22 @@ public final class RowHash implements ValueWriter {
             hash = text == null ? hash : mix(hash, numberOf(text));
         }
         return hash;
+    }
+
+    /**
+     * The hash of a plain row of {@code job} from its id, its first {@code numberCount} numbers and its first text.
+     * Each has a factor of its own, so that no step waits for the one before.
+     */
+    static long ofColumns(long id, JobKey job, Cells columns, int numberCount) {
+        String text = columns.text(0);
+        long sum = FACTORS[0] * id
+                + FACTORS[1] * numberOf(job.namespace())
+                + FACTORS[2] * numberOf(job.id())
+                + FACTORS[3] * (text == null ? 0 : numberOf(text));
+        for (int column = 0; column < numberCount; column++) {
+            sum += FACTORS[FIRST_COLUMN_FACTOR + column] * columns.number(column);
+        }
+        return mix(numberCount, sum);
     }
 
     public static long of(Evaluation row) {

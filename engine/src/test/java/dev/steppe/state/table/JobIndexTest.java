@@ -19,11 +19,11 @@ import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 
 final class JobIndexTest {
-    private final RowTable<JobSlot> table = new RowTable<>();
+    private final RowTable<Object> table = new RowTable<>();
     private JobIndex index = new JobIndex();
 
     /** What a view keeps, and the ordinals that it must find. */
-    private record View(JobIndex index, Rows<JobSlot> rows, Map<JobKey, Integer> expected) {}
+    private record View(JobIndex index, Rows<Object> rows, Map<JobKey, Integer> expected) {}
 
     private int add(JobKey key) {
         int ordinal = table.append(0, table.rows().ordinalCount(), JobSlot.empty(key), 0, false);

@@ -1,0 +1,112 @@
+package dev.steppe.state.table;
+
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.state.page.Cells;
+import dev.steppe.state.page.PageCopies;
+import dev.steppe.state.page.RowTable;
+import dev.steppe.state.page.Rows;
+
+/**
+ * The writer of the stored evaluations: splits records into columns ({@link EvaluationRow}), and maintains the sum of
+ * their hashes. A row is open while its status is not terminal. Owned by the thread of the transaction.
+ */
+public final class EvaluationPages {
+    private final RowTable<Object> table = new RowTable<>();
+    private final EvaluationRow reader = new EvaluationRow(table.rows());
+    private final Cells cells = new Cells();
+    private boolean hashesColumns;
+    private long hashSum;
+
+    /** The current rows. Immutable once their batch has ended. */
+    public Rows<Object> rows() {
+        return table.rows();
+    }
+
+    /** Sum of the hashes of all rows, modulo 2^64. */
+    public long hashSum() {
+        return hashSum;
+    }
+
+    /** Cost of copies so far. */
+    public PageCopies copies() {
+        return table.copies();
+    }
+
+    /** The row at {@code ordinal}, which must exist; valid until the next call of this table. */
+    public EvaluationRow at(int ordinal) {
+        reader.seek(table.rows(), ordinal);
+        return reader;
+    }
+
+    /** Chooses whether a plain row is hashed as columns, or as a record. A change costs O(rows). */
+    public void hashColumns(boolean isWanted) {
+        if (hashesColumns != isWanted) {
+            hashesColumns = isWanted;
+            hashSum = 0;
+            rows().forEachOrdinal(ordinal -> hashSum += hashAt(ordinal));
+        }
+    }
+
+    /**
+     * Adds a row, whose id must be above all previous ones, and returns its ordinal.
+     *
+     * @param job the stored key of its job, so that the row keeps no copy of it
+     */
+    public int append(Evaluation row, JobKey job) {
+        Object object = EvaluationRow.split(row, job, cells);
+        hashSum += hashOf(row, object);
+        return table.append(0, row.id(), object, cells, !row.status().isTerminal());
+    }
+
+    /** Replaces the row at {@code ordinal}, which has the same id. */
+    public void replace(int ordinal, Evaluation row) {
+        hashSum -= hashAt(ordinal);
+        Object object = EvaluationRow.split(row, reader.job().equals(row.job()) ? reader.job() : row.job(), cells);
+        hashSum += hashOf(row, object);
+        table.replace(ordinal, object, cells, !row.status().isTerminal());
+    }
+
+    /** Entry {@code index} completes the row at {@code ordinal}, which loses its failures and its blockage. */
+    public void complete(int ordinal, long snapshotIndex, long index) {
+        hashSum -= hashAt(ordinal);
+        long id = reader.id();
+        JobKey job = reader.job();
+        reader.complete(snapshotIndex, index, cells);
+        table.replace(ordinal, job, cells, false);
+        hashSum += hashesColumns ? EvaluationRow.hashOf(id, job, cells) : hashAt(ordinal);
+    }
+
+    /** Removes the row at {@code ordinal}, which must exist. */
+    public void remove(int ordinal) {
+        hashSum -= hashAt(ordinal);
+        table.remove(ordinal);
+    }
+
+    /** Ends the batch and returns the ids of the written rows that still exist, ascending, each once. */
+    public long[] endBatch() {
+        int[] ordinals = table.endBatch();
+        long[] ids = new long[ordinals.length];
+        for (int i = 0; i < ids.length; i++) {
+            ids[i] = at(ordinals[i]).id();
+        }
+        return ids;
+    }
+
+    /** The hash of {@code row} if plain rows are hashed as columns. */
+    public static long hashAsColumns(Evaluation row) {
+        Cells columns = new Cells();
+        return EvaluationRow.hashOf(row.id(), EvaluationRow.split(row, row.job(), columns), columns);
+    }
+
+    /** Also moves {@link #reader} to the row, and copies its columns to {@link #cells}. */
+    private long hashAt(int ordinal) {
+        Object object = at(ordinal).copyTo(cells);
+        return hashesColumns ? EvaluationRow.hashOf(reader.id(), object, cells) : RowHash.of(reader.record());
+    }
+
+    /** For the row whose columns are in {@link #cells}. */
+    private long hashOf(Evaluation row, Object object) {
+        return hashesColumns ? EvaluationRow.hashOf(row.id(), object, cells) : RowHash.of(row);
+    }
+}

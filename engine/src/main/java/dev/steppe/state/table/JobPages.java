@@ -1,0 +1,302 @@
+package dev.steppe.state.table;
+
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.state.page.Cells;
+import dev.steppe.state.page.PageCopies;
+import dev.steppe.state.page.RowTable;
+import dev.steppe.state.page.Rows;
+import java.util.Objects;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writer of the stored jobs ({@link JobRow}), with their indexes and the sum of their hashes. A hash covers only
+ * versions: rows in other tables are hashed there. Owned by the thread of the transaction.
+ *
+ * <p>A command looks up one job many times, and changes it in several steps. So the latest job stays selected, and its
+ * changes collect in a draft, which is written to its page before the next read.
+ */
+public final class JobPages {
+    private final RowTable<Object> table = new RowTable<>();
+    private final JobLookups lookups = new JobLookups();
+    private JobIndex index = new JobIndex();
+    private boolean hashesColumns;
+    private long hashSum;
+
+    private @Nullable JobKey selected;
+
+    /** Of the selected job; {@link Rows#ABSENT} if it is not in the table. */
+    private int ordinal = Rows.ABSENT;
+
+    /** At the selected row, unless {@link #isReaderStale}. */
+    private final JobRow reader = new JobRow(table.rows());
+
+    private boolean isReaderStale;
+
+    /** The object of the selected row, with {@link #cells} as its columns; null if nothing is to be written. */
+    private @Nullable Object draft;
+
+    private final Cells cells = new Cells();
+
+    /** The current specification of the selected job before the draft. */
+    private @Nullable Job specBefore;
+
+    /** Consecutive allocations that the selected job lacks: a plan brings many. */
+    private int firstAdded;
+
+    private int addedCount;
+
+    /** The current rows. Immutable once their batch has ended. */
+    public Rows<Object> rows() {
+        flush();
+        return table.rows();
+    }
+
+    /** The index of {@link #rows()}. */
+    public JobIndex index() {
+        flush();
+        return index;
+    }
+
+    /** The children, with the writes of this batch. */
+    public ChildRows children() {
+        flush();
+        return lookups.children();
+    }
+
+    /** Jobs whose current version runs on every node, ordered; read-only. */
+    public SortedSet<JobKey> onEveryNode() {
+        flush();
+        return lookups.onEveryNode();
+    }
+
+    /** Sum of the hashes of all rows, modulo 2^64. */
+    public long hashSum() {
+        flush();
+        return hashSum;
+    }
+
+    /** Cost of copies so far. */
+    public PageCopies copies() {
+        return table.copies();
+    }
+
+    /** The row of the job, valid until the next call of this table; null if there is none. */
+    public @Nullable JobRow find(JobKey key) {
+        flush();
+        select(key);
+        return ordinal == Rows.ABSENT ? null : stored();
+    }
+
+    /** The whole row of the job; an empty slot if there is none. */
+    public JobSlot slotOf(JobKey key) {
+        JobRow row = find(key);
+        return row == null ? JobSlot.empty(key) : row.slot();
+    }
+
+    /** An object equal to {@code key}: the stored one, if the job has a row. */
+    public JobKey storedKey(JobKey key) {
+        select(key);
+        Object object =
+                draft != null || ordinal == Rows.ABSENT ? draft : table.rows().at(ordinal);
+        return object == null ? key : JobRow.keyOf(object);
+    }
+
+    /** Adds a job that has no row yet. */
+    public void create(JobVersion version) {
+        if (!version.tag().isEmpty()) {
+            put(JobSlot.empty(version.key()).with(version, unused -> true));
+            return;
+        }
+        select(version.key());
+        beginDraft();
+        JobRow.split(version, cells);
+        draft = version.spec();
+    }
+
+    /** Stores a slot that was derived from {@link #slotOf}. */
+    public void put(JobSlot slot) {
+        flush();
+        select(slot.key());
+        beginDraft();
+        draft = JobRow.split(slot, hashOf(slot), cells);
+    }
+
+    /** The same for a slot that differs from the stored one only in its rows in other tables. */
+    public void putRows(JobSlot slot) {
+        flush();
+        select(slot.key());
+        long hash = beginDraft();
+        draft = JobRow.split(slot, hash, cells);
+    }
+
+    /** Removes the job if its slot is empty. */
+    public void removeIfEmpty(JobKey key) {
+        JobRow row = find(key);
+        if (row != null && row.spec() == null && row.slot().isEmpty()) {
+            table.remove(ordinal);
+            ordinal = Rows.ABSENT;
+        }
+    }
+
+    /** Changes the current version as {@link JobVersion#withPlacementIndex} does; returns false if there is none. */
+    public boolean putPlacementIndex(JobKey key, long placementIndex) {
+        if (draftPlain(key)) {
+            JobRow.putPlacementIndex(placementIndex, cells);
+            return true;
+        }
+        JobSlot slot = slotOf(key);
+        JobVersion current = slot.current();
+        if (current != null) {
+            put(slot.with(current.withPlacementIndex(placementIndex), unused -> true));
+        }
+        return current != null;
+    }
+
+    /** Adds the {@code count} allocations from ordinal {@code first} on to the job. */
+    public void addAllocations(JobKey key, int first, int count) {
+        select(key);
+        if (addedCount > 0 && firstAdded + addedCount != first) {
+            flush();
+        }
+        firstAdded = first - addedCount;
+        addedCount += count;
+    }
+
+    public void addEvaluation(JobKey key, int evaluation) {
+        if (!draftPlain(key) || !JobRow.extend(JobRow.EVALUATIONS, evaluation, 1, cells)) {
+            putRows(slotOf(key).withEvaluation(evaluation));
+        }
+    }
+
+    public void addDeployment(JobKey key, int deployment) {
+        if (!draftPlain(key) || !JobRow.extend(JobRow.DEPLOYMENTS, deployment, 1, cells)) {
+            putRows(slotOf(key).withDeployment(deployment));
+        }
+    }
+
+    /** Chooses whether a plain version is hashed as columns, or as a record. A change costs O(rows). */
+    public void hashColumns(boolean isWanted) {
+        if (hashesColumns != isWanted) {
+            Rows<Object> rows = rows();
+            hashesColumns = isWanted;
+            hashSum = 0;
+            isReaderStale = true;
+            rows.forEachOrdinal(this::rehash);
+        }
+    }
+
+    private void rehash(int row) {
+        JobSlot slot = reader.at(table.rows(), row).slot();
+        long hash = hashOf(slot);
+        hashSum += hash;
+        if (JobRow.split(slot, hash, cells) instanceof JobSlot) {
+            table.replace(row, slot, cells, false);
+        }
+    }
+
+    /** Ends the batch: rows, index and children may then be shared with readers. */
+    public void endBatch() {
+        flush();
+        table.endBatch();
+        lookups.endBatch();
+    }
+
+    /** The hash of {@code slot} if plain versions are hashed as columns. */
+    public static long hashAsColumns(JobSlot slot) {
+        return hashAsColumns(slot, new Cells());
+    }
+
+    private static long hashAsColumns(JobSlot slot, Cells scratch) {
+        JobVersion version = JobRow.plainVersionOf(slot);
+        if (version == null) {
+            return RowHash.of(slot);
+        }
+        JobRow.split(version, scratch);
+        return JobRow.hashOf(slot.key(), scratch);
+    }
+
+    /** Overwrites {@link #cells}. */
+    private long hashOf(JobSlot slot) {
+        return hashesColumns ? hashAsColumns(slot, cells) : RowHash.of(slot);
+    }
+
+    private void select(JobKey key) {
+        if (!key.equals(selected)) {
+            flush();
+            selected = key;
+            ordinal = index.find(key, table.rows());
+            isReaderStale = true;
+        }
+    }
+
+    /** The selected row as the table has it. */
+    private JobRow stored() {
+        if (isReaderStale) {
+            reader.at(table.rows(), ordinal);
+            isReaderStale = false;
+        }
+        return reader;
+    }
+
+    /** Selects the job and, if its row is plain, makes it the draft. */
+    private boolean draftPlain(JobKey key) {
+        select(key);
+        if (draft == null && ordinal != Rows.ABSENT && stored().isPlain()) {
+            beginDraft();
+        }
+        return draft instanceof Job;
+    }
+
+    /** Makes the selected row, if there is one, the draft. Returns its hash, which leaves the sum until the flush. */
+    private long beginDraft() {
+        draft = ordinal == Rows.ABSENT ? null : stored().copyTo(cells);
+        specBefore = JobRow.specOf(draft);
+        long hash = draft == null ? 0 : storedHash(draft);
+        hashSum -= hash;
+        return hash;
+    }
+
+    /** For the selected row, which has this object and {@link #cells} in the table. */
+    private long storedHash(Object object) {
+        if (!(object instanceof Job spec)) {
+            return JobRow.slotHashIn(cells);
+        }
+        return hashesColumns ? JobRow.hashOf(spec.key(), cells) : RowHash.of(stored().slot());
+    }
+
+    private void flush() {
+        if (addedCount > 0) {
+            draftAllocations(Objects.requireNonNull(selected));
+        }
+        if (draft != null) {
+            write(draft);
+        }
+    }
+
+    private void draftAllocations(JobKey key) {
+        int count = addedCount;
+        addedCount = 0;
+        if (!draftPlain(key) || !JobRow.extend(JobRow.ALLOCATIONS, firstAdded, count, cells)) {
+            putRows(slotOf(key).withAllocations(firstAdded, count));
+        }
+    }
+
+    private void write(Object object) {
+        draft = null;
+        JobKey key = JobRow.keyOf(object);
+        if (ordinal == Rows.ABSENT) {
+            ordinal = table.append(0, table.rows().ordinalCount(), object, cells, false);
+            index = index.add(key, ordinal, table.rows());
+        } else {
+            table.replace(ordinal, object, cells, false);
+        }
+        isReaderStale = true;
+        hashSum += storedHash(object);
+        if (JobLookups.isIndexed(specBefore) || JobLookups.isIndexed(JobRow.specOf(object))) {
+            lookups.onWrite(ordinal, specBefore, table.rows());
+        }
+    }
+}
