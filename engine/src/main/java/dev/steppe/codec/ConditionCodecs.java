@@ -60,4 +60,12 @@ final class ConditionCodecs {
             .unless(Preferences.NONE);
 
     private ConditionCodecs() {}
+
+    /** Moves past what {@link #CONSTRAINTS} wrote. */
+    static void skipConstraints(WireReader in) throws MalformedBytes {
+        for (int count = in.count(1); count > 0; count--) {
+            in.skipTexts(1);
+            in.skipTexts(EnumCodec.OPERATOR.take(in) == Constraint.Operator.OTHER ? 2 : 1);
+        }
+    }
 }

@@ -3,6 +3,7 @@ package dev.steppe.codec;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.Job;
 import java.nio.ByteBuffer;
+import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.agrona.DirectBuffer;
@@ -14,9 +15,10 @@ public final class JobCodec {
     private final ExpandableArrayBuffer hashed = new ExpandableArrayBuffer();
     private final WireWriter writer = new WireWriter(hashed);
     private final WireReader reader = new WireReader(hashed);
-    private final JobTemplates templates = new JobTemplates(16); // There is a codec for each connection.
+    private final JobTemplates templates = new JobTemplates(64 << 10); // There is a codec for each connection.
     private final JobEncoder encoder = new JobEncoder();
     private final MessageDigest digest = newDigest();
+    private final ByteBuffer sum = ByteBuffer.allocate(digest.getDigestLength());
 
     /**
      * Writes {@code job} at {@code offset}; returns the number of bytes. {@code buffer} must be large enough or expand.
@@ -48,9 +50,22 @@ public final class JobCodec {
         return hashOf(lengthBytes);
     }
 
+    /** The same for a job of which {@code rest} has the bytes that follow key and name. */
+    long specHash(Job job, byte[] rest, int restBytes) {
+        BasicCodecs.JOB_KEY.put(job.key(), writer.begin(hashed, 0));
+        int headBytes = writer.text(job.name()).offset();
+        hashed.putBytes(headBytes, rest, 0, restBytes);
+        return hashOf(headBytes + restBytes);
+    }
+
     private long hashOf(int lengthBytes) {
         digest.update(hashed.byteArray(), 0, lengthBytes);
-        return ByteBuffer.wrap(digest.digest()).getLong();
+        try {
+            digest.digest(sum.array(), 0, sum.capacity());
+        } catch (DigestException e) {
+            throw Invariant.broken("a digest is longer than it says", e.toString());
+        }
+        return sum.getLong(0);
     }
 
     private static MessageDigest newDigest() {

@@ -172,12 +172,12 @@ public final class JobCodecs {
         LINEAGE.put(job.lineage(), out);
     }
 
-    /** Moves from the end of the name to the meta. */
+    /** Moves from the end of the name to the meta. Allocates nothing. */
     static void skipToMeta(WireReader in) throws MalformedBytes {
         in.number();
         in.flag();
-        BasicCodecs.TEXTS.take(in);
-        ConditionCodecs.CONSTRAINTS.take(in);
+        in.skipTexts(in.count(1));
+        ConditionCodecs.skipConstraints(in);
     }
 
     /** Reads what follows key and name. */

@@ -19,14 +19,19 @@ final class JobTemplates {
     /** Longer jobs are rarely one of many. */
     static final int BYTES_MAX = 1 << 12;
 
+    private static final int TEMPLATES_MAX = 1 << 10;
+
+    /** A limit that is never reached. */
+    static final int ALL_BYTES = TEMPLATES_MAX * BYTES_MAX;
+
     // 2^64 / golden ratio
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
-    private final int templatesMax;
+    private final int keptBytesMax;
+    private int keptBytes;
     private byte[] rest = {};
     private final UnsafeBuffer words = new UnsafeBuffer(rest);
     private @Nullable Template[] templates = {};
-    private @Nullable Template latest;
 
     /** A job, and its bytes without key and name, of which the meta takes [{@code metaFrom}, {@code metaTo}). */
     private static final class Template {
@@ -43,9 +48,9 @@ final class JobTemplates {
         }
     }
 
-    /** Keeps at most {@code templatesMax} jobs, a power of two. */
-    JobTemplates(int templatesMax) {
-        this.templatesMax = templatesMax;
+    /** Forgets all templates when their binary forms exceed {@code keptBytesMax}. */
+    JobTemplates(int keptBytesMax) {
+        this.keptBytesMax = keptBytesMax;
     }
 
     /** Reads the job that fills the rest of {@code in}. */
@@ -63,20 +68,18 @@ final class JobTemplates {
             return JobCodecs.takeRest(key, name, in);
         }
         if (templates.length == 0) { // Most codecs never read a job.
-            templates = new Template[templatesMax];
+            templates = new Template[TEMPLATES_MAX];
             rest = new byte[BYTES_MAX];
             words.wrap(rest);
         }
         in.copyRest(rest);
         int startOffset = in.offset();
-        skipToMeta(in, lengthBytes);
+        JobCodecs.skipToMeta(in);
         int metaFrom = in.offset() - startOffset;
-        for (int textCount = 2 * in.count(2); textCount > 0; textCount--) {
-            in.skip(in.count(1));
-        }
+        in.skipTexts(2 * in.count(2));
         int metaTo = in.offset() - startOffset;
 
-        int place = (int) (hash(hash(0, 0, metaFrom), metaTo, lengthBytes) >>> 32) & (templatesMax - 1);
+        int place = (int) (hash(hash(0, 0, metaFrom), metaTo, lengthBytes) >>> 32) & (TEMPLATES_MAX - 1);
         for (int i = 0; i < PLACES; i++) {
             Template template = templates[place ^ i];
             if (template == null) {
@@ -85,7 +88,6 @@ final class JobTemplates {
             }
             if (Arrays.equals(template.bytes, template.metaTo, template.bytes.length, rest, metaTo, lengthBytes)
                     && Arrays.equals(template.bytes, 0, template.metaFrom, rest, 0, metaFrom)) {
-                latest = template;
                 boolean hasSameMeta = Arrays.equals(template.bytes, metaFrom, template.metaTo, rest, metaFrom, metaTo);
                 SortedMap<String, String> meta = hasSameMeta
                         ? template.job.meta()
@@ -96,21 +98,18 @@ final class JobTemplates {
         }
         Job job = JobCodecs.takeRest(key, name, in.moveTo(startOffset));
         if (in.restBytes() == 0) {
-            latest = new Template(Arrays.copyOf(rest, lengthBytes), metaFrom, metaTo, job);
-            templates[place] = latest;
+            keep(place, new Template(Arrays.copyOf(rest, lengthBytes), metaFrom, metaTo, job));
         }
         return job;
     }
 
-    /** The fields before the meta have no length; but if they begin as those of the latest job, they are these. */
-    private void skipToMeta(WireReader in, int lengthBytes) throws MalformedBytes {
-        Template known = latest;
-        if (known != null
-                && known.metaFrom <= lengthBytes
-                && Arrays.equals(known.bytes, 0, known.metaFrom, rest, 0, known.metaFrom)) {
-            in.skip(known.metaFrom);
-        } else {
-            JobCodecs.skipToMeta(in);
+    private void keep(int place, Template template) {
+        Template replaced = templates[place];
+        keptBytes += template.bytes.length - (replaced == null ? 0 : replaced.bytes.length);
+        templates[place] = template;
+        if (keptBytes > keptBytesMax) {
+            Arrays.fill(templates, null);
+            keptBytes = 0;
         }
     }
 

@@ -29,7 +29,7 @@ final class SubmissionsCodec {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final JobEncoder encoder = new JobEncoder();
     private final WordTable names = new WordTable();
-    private final JobTemplates templates = new JobTemplates(1 << 10);
+    private final JobTemplates templates = new JobTemplates(JobTemplates.ALL_BYTES);
     private final WireWriter writer = new WireWriter(new UnsafeBuffer(new byte[0]));
     private final WireReader reader = new WireReader(new UnsafeBuffer(new byte[0]));
     private final WireWriter jobWriter = new WireWriter(new UnsafeBuffer(new byte[0]));
@@ -41,7 +41,6 @@ final class SubmissionsCodec {
     private int lengthBefore;
     private long submitTimeMs;
     private final JobCodec hashes = new JobCodec();
-    private final ExpandableArrayBuffer whole = new ExpandableArrayBuffer();
     /** The jobs that were read last, and the hashes of their specs. */
     private final List<Job> latestJobs = new ArrayList<>();
 
@@ -99,7 +98,7 @@ final class SubmissionsCodec {
         encoder.putRest(job, jobWriter.begin(bytes, 0));
         int lengthBytes = jobWriter.offset();
         int begin = commonBegin(lengthBytes);
-        int end = commonEnd(lengthBytes, begin);
+        int end = commonEnd(lengthBytes, begin, 0);
         writer.var(begin).var(end);
         writer.bytes(Arrays.copyOfRange(bytes.byteArray(), begin, lengthBytes - end));
         next(lengthBytes);
@@ -141,12 +140,13 @@ final class SubmissionsCodec {
         if (begin < 0 || end < 0 || end > lengthBefore - begin) {
             throw new MalformedBytes("a job has too much of the one before, before byte " + reader.offset());
         }
-        byte[] middle = reader.bytes();
-        int lengthBytes = begin + middle.length + end;
-        bytes.putBytes(0, bytesBefore, 0, begin);
-        bytes.putBytes(begin, middle);
-        bytes.putBytes(begin + middle.length, bytesBefore, lengthBefore - end, end);
-        if (begin != commonBegin(lengthBytes) || end != commonEnd(lengthBytes, begin)) {
+        int middleBytes = reader.count(1);
+        int lengthBytes = begin + middleBytes + end;
+        bytes.checkLimit(lengthBytes);
+        System.arraycopy(bytesBefore.byteArray(), 0, bytes.byteArray(), 0, begin);
+        reader.copy(bytes.byteArray(), begin, middleBytes);
+        System.arraycopy(bytesBefore.byteArray(), lengthBefore - end, bytes.byteArray(), lengthBytes - end, end);
+        if (begin != commonBegin(lengthBytes) || end != commonEnd(lengthBytes, begin, end)) {
             throw new MalformedBytes("a job repeats the one before, before byte " + reader.offset());
         }
         Job job = templates.takeRest(key, name, jobReader.begin(bytes, 0, lengthBytes));
@@ -157,13 +157,10 @@ final class SubmissionsCodec {
     }
 
     private void noteHash(Job job, int lengthBytes) {
-        BasicCodecs.JOB_KEY.put(job.key(), jobWriter.begin(whole, 0));
-        int headBytes = jobWriter.text(job.name()).offset();
-        whole.putBytes(headBytes, bytes, 0, lengthBytes);
         if (latestJobs.size() == latestHashes.length) {
             latestHashes = Arrays.copyOf(latestHashes, 2 * latestHashes.length);
         }
-        latestHashes[latestJobs.size()] = hashes.specHash(whole, 0, headBytes + lengthBytes);
+        latestHashes[latestJobs.size()] = hashes.specHash(job, bytes.byteArray(), lengthBytes);
         latestJobs.add(job);
     }
 
@@ -186,9 +183,10 @@ final class SubmissionsCodec {
         return mismatch < 0 ? lengthBytes : mismatch;
     }
 
-    private int commonEnd(int lengthBytes, int begin) {
+    /** The length of the common end behind {@code begin}, of which {@code knownBytes} need no comparison. */
+    private int commonEnd(int lengthBytes, int begin, int knownBytes) {
         int most = Math.min(lengthBytes, lengthBefore) - begin;
-        int count = 0;
+        int count = knownBytes;
         while (count + Long.BYTES <= most
                 && bytes.getLong(lengthBytes - count - Long.BYTES)
                         == bytesBefore.getLong(lengthBefore - count - Long.BYTES)) {

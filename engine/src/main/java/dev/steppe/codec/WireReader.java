@@ -125,6 +125,11 @@ public class WireReader {
         return bytes;
     }
 
+    /** Copies the next {@code lengthBytes} bytes. */
+    void copy(byte[] into, int offset, int lengthBytes) throws MalformedBytes {
+        buffer.getBytes(take(lengthBytes), into, offset, lengthBytes);
+    }
+
     /** The next list of strings. */
     public List<String> texts() throws MalformedBytes {
         int count = count(1);
@@ -183,6 +188,13 @@ public class WireReader {
     /** Skips bytes that another codec reads. */
     public void skip(int lengthBytes) throws MalformedBytes {
         take(lengthBytes);
+    }
+
+    /** Skips {@code textCount} strings, unchecked. */
+    void skipTexts(int textCount) throws MalformedBytes {
+        for (int i = 0; i < textCount; i++) {
+            take(count(1));
+        }
     }
 
     /** Moves to a position within the message. */

@@ -3,32 +3,40 @@ package dev.steppe.state;
 import dev.steppe.model.job.JobKey;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The jobs that a batch changes. Owned by the apply agent. */
+/** The jobs that a batch changed. They are ordered by the first reader, so that apply does not sort. Any thread. */
 final class ChangedJobs {
-    private final List<JobKey> keys = new ArrayList<>(); // unordered, with duplicates
+    /** In the order of their changes, with duplicates. */
+    private final List<JobKey> changes;
 
-    void add(JobKey key) {
-        keys.add(key);
+    private volatile @Nullable List<JobKey> ordered;
+
+    /** Takes a copy. */
+    ChangedJobs(List<JobKey> changes) {
+        this.changes = List.copyOf(changes);
     }
 
-    /** Removes the jobs and returns each once, in order. */
-    List<JobKey> take() {
-        if (keys.size() <= 1) {
-            List<JobKey> few = keys.isEmpty() ? List.of() : List.of(keys.get(0));
-            keys.clear();
-            return few;
-        }
-        keys.sort(null);
-        List<JobKey> distinct = new ArrayList<>(keys.size());
-        JobKey last = null;
-        for (JobKey key : keys) {
-            if (!key.equals(last)) {
-                distinct.add(key);
-                last = key;
+    /** At least the number of jobs. */
+    int changeCount() {
+        return changes.size();
+    }
+
+    /** Each job once, in order. */
+    List<JobKey> ordered() {
+        List<JobKey> known = changes.size() <= 1 ? changes : ordered;
+        if (known == null) {
+            List<JobKey> sorted = new ArrayList<>(changes);
+            sorted.sort(null);
+            int count = 1;
+            for (int i = 1; i < sorted.size(); i++) {
+                if (!sorted.get(i).equals(sorted.get(count - 1))) {
+                    sorted.set(count++, sorted.get(i));
+                }
             }
+            known = List.copyOf(sorted.subList(0, count));
+            ordered = known;
         }
-        keys.clear();
-        return distinct;
+        return known;
     }
 }

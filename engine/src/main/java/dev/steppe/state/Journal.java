@@ -23,7 +23,7 @@ public final class Journal {
 
     private final long sinceIndex;
     private final int[] nodeOrdinals;
-    private final List<JobKey> jobs;
+    private final ChangedJobs jobs;
     private final Rows<AllocationShape> allocationRows;
     private final OrdinalRun allocations;
     private final long[] evaluations;
@@ -46,7 +46,7 @@ public final class Journal {
             List<String> keys) {
         this.sinceIndex = sinceIndex;
         this.nodeOrdinals = nodeOrdinals;
-        this.jobs = List.copyOf(jobs);
+        this.jobs = new ChangedJobs(jobs);
         allocationRows = state.allocations();
         this.allocations = OrdinalRun.of(allocations);
         this.evaluations = evaluations;
@@ -62,10 +62,10 @@ public final class Journal {
         return ids;
     }
 
-    /** Number of rows in all lists. */
+    /** Number of rows in all lists; a job counts once for each of its changes. */
     public int rowCount() {
         return nodeOrdinals.length
-                + jobs.size()
+                + jobs.changeCount()
                 + allocations.rowCount()
                 + evaluations.length
                 + deployments.length
@@ -91,7 +91,7 @@ public final class Journal {
 
     /** Jobs whose current version, staged specification or history changed. */
     public List<JobKey> jobs() {
-        return jobs;
+        return jobs.ordered();
     }
 
     /** Allocations that were placed or changed. */

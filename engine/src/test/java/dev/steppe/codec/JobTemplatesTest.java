@@ -1,11 +1,13 @@
 package dev.steppe.codec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.ImpossibleConditions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -62,6 +64,38 @@ final class JobTemplatesTest {
             assertEquals(1, JobRules.check(job).size());
             assertEquals(JobRules.check(job), JobRules.check(job, ImpossibleConditions.NONE, valid));
         }
+    }
+
+    @Test
+    void findsTheMetaBehindConstraintsOfAnySpelling() throws MalformedBytes {
+        Job plain = job("a", 500)
+                .withConstraints(List.of(new Constraint("${a}", "=", "1"), new Constraint("${b}", "is", "2")));
+        Job first = read(plain);
+        Job second = read(plain.instance(JobKey.of("b"), "b", new TreeMap<>(Map.of("frame", "1"))));
+        assertEquals(Map.of("frame", "1"), second.meta());
+        assertTrue(second.hasTemplateOf(first));
+    }
+
+    @Test
+    void keepsHundredsOfSmallTemplatesForAConnectionButNotMoreBytes() throws MalformedBytes {
+        JobCodec connection = new JobCodec();
+        Job first = read(connection, job("a", 1));
+        for (int cpuMhz = 2; cpuMhz <= 200; cpuMhz++) {
+            read(connection, job("a", cpuMhz));
+        }
+        assertTrue(read(connection, job("b", 1)).hasTemplateOf(first));
+        for (int cpuMhz = 1; cpuMhz <= 30; cpuMhz++) {
+            read(
+                    connection,
+                    job("a", cpuMhz).toBuilder()
+                            .opaque(Opaque.of(new byte[3_000]))
+                            .build());
+        }
+        assertFalse(read(connection, job("b", 1)).hasTemplateOf(first));
+    }
+
+    private Job read(JobCodec connection, Job job) throws MalformedBytes {
+        return connection.decode(buffer, 0, connection.encode(job, buffer, 0));
     }
 
     @Test

@@ -25,6 +25,7 @@ public final class ApplyMain {
         System.out.println("| jobs of | at once | apply, ns | allocated, B | kept, B |\n|--:|--:|--:|--:|--:|");
         print(nodeCount, nodeCount * 60, 1_000, 4, rounds);
         print(nodeCount, nodeCount * 6, 1, 256, rounds);
+        print(nodeCount, nodeCount * 6, 1, 1, rounds);
     }
 
     private static void print(int nodeCount, int allocationCount, int jobSize, int batchSize, int rounds) {

@@ -96,7 +96,8 @@ public final class JobRules {
 
     /** The same within {@code bounds}, which may only widen between calls with the same {@code valid}. */
     public static List<JobProblem> check(Job job, ImpossibleConditions conditions, ValidJobs valid, Bounds bounds) {
-        if (valid.hasTemplateOf(job) && hasValidOwnFields(job, bounds)) {
+        Job sibling = valid.siblingOf(job);
+        if (sibling != null && (isRenamed(sibling, job) || hasValidOwnFields(job, bounds))) {
             return List.of();
         }
         JobRules rules = new JobRules(job, conditions, bounds);
@@ -125,6 +126,19 @@ public final class JobRules {
         rules.problems.opaque(job.opaque());
         rules.lineage();
         return rules.problems.problems().isEmpty() && rules.problems.textBytes() < TEXTS_MAX_BYTES / 2;
+    }
+
+    /** Whether {@code job} differs from {@code valid} only in an id that all bounds allow, and that is its name. */
+    private static boolean isRenamed(Job valid, Job job) {
+        String id = job.key().id();
+        boolean isRenamed = id.length() <= NAME_MAX_CHARS
+                && id.equals(job.name())
+                && job.key().namespace().equals(valid.key().namespace())
+                && job.isLike(valid);
+        for (int i = 0; isRenamed && i < id.length(); i++) {
+            isRenamed = NameKind.JOB.allows(id.charAt(i), Bounds.NARROW);
+        }
+        return isRenamed;
     }
 
     private void identity() {

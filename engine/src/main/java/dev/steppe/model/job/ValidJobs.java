@@ -3,6 +3,7 @@ package dev.steppe.model.job;
 import dev.steppe.base.Internal;
 import java.util.IdentityHashMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers valid jobs, so that of the next job from the same template ({@link Job#hasTemplateOf}) only its own fields
@@ -15,10 +16,11 @@ public final class ValidJobs {
     /** By their groups, as objects. Look-up only, never iterated. */
     private final IdentityHashMap<List<TaskGroup>, Job> jobs = new IdentityHashMap<>();
 
-    /** Whether a job of the same template was valid. */
-    boolean hasTemplateOf(Job job) {
+    /** A valid job of the same template; null if none is known. */
+    @Nullable
+    Job siblingOf(Job job) {
         Job known = jobs.get(job.groups());
-        return known != null && known.hasTemplateOf(job);
+        return known != null && known.hasTemplateOf(job) ? known : null;
     }
 
     void add(Job job) {

@@ -19,6 +19,24 @@ final class ValidJobsTest {
     }
 
     @Test
+    void judgesARenamedJobAsItWouldWithoutItsSibling() {
+        Job first = Job.of("first", TaskGroup.of("web", 1, Task.of("server", "exec", 100, 64)));
+        for (JobRules.Bounds bounds : JobRules.Bounds.values()) {
+            JobRules.check(first, ImpossibleConditions.NONE, valid, bounds);
+            for (String id : List.of("a/b", "a b", "\u00e9", "\ud800", "a\n", "x".repeat(128), "x".repeat(129))) {
+                for (Job job : List.of(
+                        first.named(JobKey.of(id), id),
+                        first.named(JobKey.of("second"), id),
+                        first.named(new JobKey(id, "second"), "second"))) {
+                    assertEquals(
+                            JobRules.check(job, ImpossibleConditions.NONE, new ValidJobs(), bounds),
+                            JobRules.check(job, ImpossibleConditions.NONE, valid, bounds));
+                }
+            }
+        }
+    }
+
+    @Test
     void checksAnInvalidTemplateEachTime() {
         Job first = Job.of("first", TaskGroup.of("web", -1, Task.of("server", "exec", 100, 64)));
         Job second = first.named(JobKey.of("second"), "second");
