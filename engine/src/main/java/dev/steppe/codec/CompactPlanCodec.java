@@ -11,7 +11,6 @@ import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.Basis;
 import dev.steppe.model.placement.Plan.DeploymentChange;
-import dev.steppe.model.placement.Plan.Place;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -113,21 +112,14 @@ final class CompactPlanCodec {
     /** Whether the plan only places new allocations of the current version, without anything but amounts. */
     private static boolean isPlain(Plan plan) {
         Basis basis = plan.basis();
-        boolean isPlain = PlanDetailCodec.isPlain(plan)
+        return PlaceColumns.of(plan.places()).arePlain(basis.jobVersion())
+                && PlanDetailCodec.isPlain(plan)
                 && !plan.allAtOnce()
                 && plan.deployment().isNone()
                 && basis.deploymentId() == 0
                 && basis.deploymentModifyIndex() == 0
                 && plan.stops().isEmpty()
                 && plan.updates().isEmpty();
-        if (plan.places() instanceof PlaceColumns columns) {
-            return isPlain && (columns.isEmpty() || columns.jobVersion() == basis.jobVersion());
-        }
-        for (int i = 0; i < plan.places().size() && isPlain; i++) {
-            Place place = plan.places().get(i);
-            isPlain = !place.inDeployment() && place.previous() == null && place.jobVersion() == basis.jobVersion();
-        }
-        return isPlain;
     }
 
     private void put(long sequence, Plan plan) {
@@ -144,32 +136,22 @@ final class CompactPlanCodec {
         last.sequence = sequence;
         last.evalIndex = evalIndex;
         last.ordinal = -1;
-        List<Place> places = plan.places();
+        PlaceColumns places = PlaceColumns.of(plan.places());
         writer.var(places.size());
-        for (int i = 0; i < places.size(); i++) {
-            if (places instanceof PlaceColumns columns) {
-                putPlace(
-                        columns.group(i),
-                        columns.ordinal(i),
-                        columns.nodeId(i),
-                        columns.nodeSpecIndex(i),
-                        columns.score(i));
-            } else {
-                Place place = places.get(i);
-                putPlace(place.group(), place.ordinal(), place.nodeId(), place.nodeSpecIndex(), place.score());
-            }
+        for (int row = 0; row < places.size(); row++) {
+            putPlace(places, row);
         }
     }
 
-    private void putPlace(String group, int ordinal, String nodeId, long nodeSpecIndex, int score) {
-        names.put(group, writer);
-        nodes.put(nodeId, writer);
-        writer.var(nodeSpecIndex - last.nodeSpecIndex)
-                .var((long) ordinal - last.ordinal - 1)
-                .var((long) score - last.score);
-        last.nodeSpecIndex = nodeSpecIndex;
-        last.ordinal = ordinal;
-        last.score = score;
+    private void putPlace(PlaceColumns places, int row) {
+        names.put(places.group(row), writer);
+        nodes.put(places.nodeId(row), writer);
+        writer.var(places.nodeSpecIndex(row) - last.nodeSpecIndex)
+                .var((long) places.ordinal(row) - last.ordinal - 1)
+                .var((long) places.score(row) - last.score);
+        last.nodeSpecIndex = places.nodeSpecIndex(row);
+        last.ordinal = places.ordinal(row);
+        last.score = places.score(row);
     }
 
     /** Reads the entry of {@code length} bytes that {@code cursor} has opened. */
@@ -260,8 +242,12 @@ final class CompactPlanCodec {
                 places.build(),
                 List.of(),
                 List.of(),
-                new DeploymentChange(List.of(), 0, false));
-        return new Numbered(sequence, conclusion == 0 ? plan : plan.concludingAt(conclusion));
+                DeploymentChange.NONE,
+                List.of(),
+                List.of(),
+                List.of(),
+                conclusion);
+        return new Numbered(sequence, plan);
     }
 
     private void takePlace(PlaceColumns.Builder places) throws MalformedBytes {

@@ -21,6 +21,7 @@ import dev.steppe.command.sbe.CommitPlansEncoder.WordsEncoder;
 import dev.steppe.command.sbe.MessageHeaderEncoder;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.Basis;
 import dev.steppe.model.placement.Plan.DeploymentChange;
@@ -94,9 +95,10 @@ final class PlanCodec {
     private void note(Plan plan) {
         words.note(plan.job().namespace());
         words.note(plan.job().id());
-        for (Place place : plan.places()) {
-            words.note(place.group());
-            words.note(place.nodeId());
+        PlaceColumns places = PlaceColumns.of(plan.places());
+        for (int row = 0; row < places.size(); row++) {
+            words.note(places.group(row));
+            words.note(places.nodeId(row));
         }
         for (GroupGoal goal : plan.deployment().create()) {
             words.note(goal.group());
@@ -120,49 +122,50 @@ final class PlanCodec {
                 .clear()
                 .allAtOnce(plan.allAtOnce())
                 .complete(plan.deployment().complete());
-        putExceptions(row, plan);
-        putPlaces(row, plan);
+        PlaceColumns places = PlaceColumns.of(plan.places());
+        putExceptions(row, places, basis);
+        putPlaces(row, places, basis);
         putStops(row, plan.stops());
         putUpdates(row, plan.updates());
         putGoals(row, plan.deployment().create());
     }
 
-    private static void putExceptions(PlansEncoder plan, Plan from) {
+    private static void putExceptions(PlansEncoder plan, PlaceColumns places, Basis basis) {
         int rowCount = 0;
-        for (Place place : from.places()) {
-            rowCount += isException(place, from.basis()) ? 1 : 0;
+        for (int row = 0; row < places.size(); row++) {
+            rowCount += isException(places, row, basis) ? 1 : 0;
         }
         ExceptionsEncoder rows = plan.exceptionsCount(WireCursor.rowCount(rowCount));
-        for (Place place : from.places()) {
-            if (isException(place, from.basis())) {
-                boolean otherVersion = place.jobVersion() != from.basis().jobVersion();
-                AllocationId previous = place.previous();
+        for (int row = 0; row < places.size(); row++) {
+            if (isException(places, row, basis)) {
+                boolean otherVersion = places.jobVersion(row) != basis.jobVersion();
+                AllocationId previous = places.previous(row);
                 rows.next()
-                        .jobVersion(otherVersion ? place.jobVersion() : 0)
+                        .jobVersion(otherVersion ? places.jobVersion(row) : 0)
                         .previousTerm(previous == null ? 0 : previous.term())
                         .previousSequence(previous == null ? 0 : previous.sequence());
             }
         }
     }
 
-    private static boolean isException(Place place, Basis basis) {
-        return place.previous() != null || place.jobVersion() != basis.jobVersion();
+    private static boolean isException(PlaceColumns places, int row, Basis basis) {
+        return places.previous(row) != null || places.jobVersion(row) != basis.jobVersion();
     }
 
-    private void putPlaces(PlansEncoder plan, Plan from) {
-        PlacesEncoder rows = plan.placesCount(WireCursor.rowCount(from.places().size()));
-        for (Place place : from.places()) {
+    private void putPlaces(PlansEncoder plan, PlaceColumns places, Basis basis) {
+        PlacesEncoder rows = plan.placesCount(WireCursor.rowCount(places.size()));
+        for (int row = 0; row < places.size(); row++) {
             rows.next()
-                    .nodeSpecIndex(place.nodeSpecIndex())
-                    .slotOrdinal(place.ordinal())
-                    .score(place.score())
-                    .groupWord(words.placeOf(place.group()))
-                    .nodeWord(words.placeOf(place.nodeId()));
+                    .nodeSpecIndex(places.nodeSpecIndex(row))
+                    .slotOrdinal(places.ordinal(row))
+                    .score(places.score(row))
+                    .groupWord(words.placeOf(places.group(row)))
+                    .nodeWord(words.placeOf(places.nodeId(row)));
             rows.flags()
                     .clear()
-                    .inDeployment(place.inDeployment())
-                    .otherVersion(place.jobVersion() != from.basis().jobVersion())
-                    .replaces(place.previous() != null);
+                    .inDeployment(places.inDeployment(row))
+                    .otherVersion(places.jobVersion(row) != basis.jobVersion())
+                    .replaces(places.previous(row) != null);
         }
     }
 
@@ -271,7 +274,7 @@ final class PlanCodec {
             throws MalformedBytes {
         int rowCount = cursor.rows(decoder, PlacesDecoder.sbeBlockLength());
         PlacesDecoder rows = plan.places();
-        List<Place> places = new ArrayList<>(rowCount);
+        PlaceColumns.Builder places = new PlaceColumns.Builder(basis.jobVersion(), rowCount);
         int exceptionIndex = 0;
         for (int i = 0; i < rowCount; i++) {
             rows.next();
@@ -288,20 +291,15 @@ final class PlanCodec {
                 exception = exceptions.get(exceptionIndex++);
                 check(exception, otherVersion, replaces, basis);
             }
-            places.add(new Place(
-                    group,
-                    rows.slotOrdinal(),
-                    nodeId,
-                    rows.nodeSpecIndex(),
-                    exception != null && otherVersion ? exception.jobVersion() : basis.jobVersion(),
-                    (flags & IN_DEPLOYMENT) != 0,
-                    exception != null && replaces ? exception.previous() : null,
-                    rows.score()));
+            long jobVersion = exception != null && otherVersion ? exception.jobVersion() : basis.jobVersion();
+            places.add(group, rows.slotOrdinal(), nodeId, rows.nodeSpecIndex(), jobVersion, rows.score())
+                    .inDeployment((flags & IN_DEPLOYMENT) != 0)
+                    .previous(exception != null && replaces ? exception.previous() : null);
         }
         if (exceptionIndex != exceptions.size()) {
             throw new MalformedBytes("an exception without its place in a plan");
         }
-        return places;
+        return places.build();
     }
 
     /** Refuses a second form of the same value: a field that is absent, or stored elsewhere, must be zero here. */

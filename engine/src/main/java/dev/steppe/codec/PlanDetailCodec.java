@@ -107,9 +107,10 @@ record PlanDetailCodec(
                 && plan.evictions().isEmpty()
                 && plan.followUps().isEmpty()
                 && plan.deployment().adjust().isEmpty();
-        boolean areColumns = plan.places() instanceof PlaceColumns; // These have no details.
-        for (int i = 0; !areColumns && i < plan.places().size() && isPlain; i++) {
-            isPlain = isPlain(plan.places().get(i));
+        PlaceColumns places = PlaceColumns.of(plan.places());
+        boolean areAllPlain = places.arePlain(plan.basis().jobVersion());
+        for (int row = 0; !areAllPlain && row < places.size() && isPlain; row++) {
+            isPlain = isPlain(places, row);
         }
         for (int i = 0; i < plan.stops().size() && isPlain; i++) {
             isPlain = plan.stops().get(i).followUp() == 0;
@@ -120,18 +121,21 @@ record PlanDetailCodec(
         return isPlain;
     }
 
-    private static boolean isPlain(Place place) {
-        return !place.canary() && !place.rescheduled() && place.held().isNone();
+    private static boolean isPlain(PlaceColumns places, int row) {
+        return !places.canary(row)
+                && !places.rescheduled(row)
+                && places.held(row).isNone();
     }
 
     /** The details of {@code plan}. */
     static PlanDetailCodec of(Plan plan) {
-        List<PlaceExtras> places = new ArrayList<>();
-        for (Place place : plan.places()) {
+        PlaceColumns columns = PlaceColumns.of(plan.places());
+        List<PlaceExtras> places = new ArrayList<>(columns.size());
+        for (int row = 0; row < columns.size(); row++) {
             places.add(
-                    isPlain(place)
+                    isPlain(columns, row)
                             ? PlaceExtras.NONE
-                            : new PlaceExtras(place.canary(), place.rescheduled(), place.held()));
+                            : new PlaceExtras(columns.canary(row), columns.rescheduled(row), columns.held(row)));
         }
         return new PlanDetailCodec(
                 unlessAll(PlaceExtras.NONE, places),
@@ -166,11 +170,11 @@ record PlanDetailCodec(
         if (isNone()) {
             return plain;
         }
-        need(places, plain.places());
-        need(followUpsOfStops, plain.stops());
-        need(canaries, plain.deployment().create());
+        need(places, PlaceExtras.NONE, plain.places());
+        need(followUpsOfStops, 0, plain.stops());
+        need(canaries, 0, plain.deployment().create());
         DeploymentChange change = plain.deployment();
-        Plan plan = plain.toBuilder()
+        return plain.toBuilder()
                 .places(placesOf(plain))
                 .stops(stopsOf(plain))
                 .deployment(new DeploymentChange(goalsOf(change), change.cancelId(), change.complete(), adjust))
@@ -178,15 +182,17 @@ record PlanDetailCodec(
                 .evictions(evictions)
                 .followUps(followUps)
                 .build();
-        if (!equals(of(plan))) {
-            throw new MalformedBytes("extras of a plan that say nothing");
-        }
-        return plan;
     }
 
-    private static void need(List<?> extras, List<?> rows) throws MalformedBytes {
-        if (!extras.isEmpty() && extras.size() != rows.size()) {
+    private static <T> void need(List<T> extras, T defaultValue, List<?> rows) throws MalformedBytes {
+        if (extras.isEmpty()) {
+            return;
+        }
+        if (extras.size() != rows.size()) {
             throw new MalformedBytes(extras.size() + " extras for " + rows.size() + " rows of a plan");
+        }
+        if (unlessAll(defaultValue, extras).isEmpty()) {
+            throw new MalformedBytes("extras of a plan that say nothing");
         }
     }
 
@@ -194,17 +200,24 @@ record PlanDetailCodec(
         if (places.isEmpty()) {
             return plain.places();
         }
-        List<Place> rows = new ArrayList<>(places.size());
-        for (int i = 0; i < places.size(); i++) {
-            Place place = plain.places().get(i);
-            PlaceExtras extras = places.get(i);
-            rows.add(place.toBuilder()
+        PlaceColumns from = PlaceColumns.of(plain.places());
+        PlaceColumns.Builder rows = new PlaceColumns.Builder(plain.basis().jobVersion(), places.size());
+        for (int row = 0; row < places.size(); row++) {
+            PlaceExtras extras = places.get(row);
+            rows.add(
+                            from.group(row),
+                            from.ordinal(row),
+                            from.nodeId(row),
+                            from.nodeSpecIndex(row),
+                            from.jobVersion(row),
+                            from.score(row))
+                    .inDeployment(from.inDeployment(row))
+                    .previous(from.previous(row))
                     .held(extras.held())
                     .canary(extras.canary())
-                    .rescheduled(extras.rescheduled())
-                    .build());
+                    .rescheduled(extras.rescheduled());
         }
-        return rows;
+        return rows.build();
     }
 
     private List<Stop> stopsOf(Plan plain) {

@@ -118,6 +118,21 @@ public class WireReader {
         return shared(text);
     }
 
+    /** Appends the next string to {@code text}; allocates nothing if it is ASCII. */
+    void appendText(StringBuilder text) throws MalformedBytes {
+        int startOffset = atOffset;
+        int startChars = text.length();
+        for (int left = count(1); left > 0; left--) {
+            byte letter = buffer.getByte(atOffset++);
+            if (letter < 0) {
+                text.setLength(startChars);
+                text.append(moveTo(startOffset).text());
+                return;
+            }
+            text.append((char) letter);
+        }
+    }
+
     /** The next opaque bytes. */
     byte[] bytes() throws MalformedBytes {
         byte[] bytes = new byte[count(1)];

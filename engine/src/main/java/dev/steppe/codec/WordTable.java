@@ -1,10 +1,5 @@
 package dev.steppe.codec;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-
 /**
  * The names in one entry. A name takes one byte if it is that of the row before, few if it came earlier, and otherwise
  * leaves out what it has in common with the last new one: most names are numbered. Reused for writing and for reading,
@@ -14,14 +9,17 @@ final class WordTable {
     private static final int SAME = 0;
     private static final int NEW = -1;
 
-    private final List<String> words = new ArrayList<>();
-    private final Map<String, Integer> places = new HashMap<>(); // look-up only, never iterated
+    private final WordIndex words = new WordIndex();
+
+    /** While reading: the last new word. */
+    private final StringBuilder spelling = new StringBuilder();
+
     private String latest = "";
 
     /** Starts a new entry. */
     void clear() {
         words.clear();
-        places.clear();
+
         latest = "";
     }
 
@@ -31,13 +29,13 @@ final class WordTable {
             out.var(SAME);
             return;
         }
-        Integer known = places.putIfAbsent(word, words.size());
-        if (known != null) {
-            out.var(words.size() - known);
+        String before = lastNew();
+        int known = words.addIfAbsent(word);
+        if (known != WordIndex.ABSENT) {
+            out.var(words.count() - known);
         } else {
-            int commonChars = commonChars(lastNew(), word);
+            int commonChars = commonChars(before, word, 0);
             out.var(NEW).var(commonChars).text(word.substring(commonChars));
-            words.add(word);
         }
         latest = word;
     }
@@ -57,10 +55,10 @@ final class WordTable {
     }
 
     private String earlier(long code, WireReader in) throws MalformedBytes {
-        if (code < 0 || code > words.size()) {
-            throw new MalformedBytes("name " + code + " of " + words.size() + " before byte " + in.offset());
+        if (code < 0 || code > words.count()) {
+            throw new MalformedBytes("name " + code + " of " + words.count() + " before byte " + in.offset());
         }
-        return words.get(words.size() - (int) code);
+        return words.word(words.count() - (int) code);
     }
 
     private String takeNew(WireReader in) throws MalformedBytes {
@@ -69,21 +67,26 @@ final class WordTable {
         if (commonChars < 0 || commonChars > before.length()) {
             throw new MalformedBytes("a name begins like another before byte " + in.offset());
         }
-        String word = before.substring(0, (int) commonChars) + in.text();
-        if (commonChars != commonChars(before, word) || places.putIfAbsent(word, words.size()) != null) {
+        spelling.setLength((int) commonChars);
+        in.appendText(spelling);
+        String word = spelling.toString();
+        if (commonChars != commonChars(before, word, (int) commonChars)
+                || words.addIfAbsent(word) != WordIndex.ABSENT) {
             throw new MalformedBytes("a name is written out before byte " + in.offset());
         }
-        words.add(word);
         return word;
     }
 
     private String lastNew() {
-        return words.isEmpty() ? "" : words.get(words.size() - 1);
+        return words.count() == 0 ? "" : words.word(words.count() - 1);
     }
 
-    /** The length of the common beginning, which does not end within a surrogate pair. */
-    private static int commonChars(String left, String right) {
-        int count = 0;
+    /**
+     * The length of the common beginning, at least {@code knownChars} of which are equal; it does not end within a
+     * surrogate pair.
+     */
+    private static int commonChars(String left, String right, int knownChars) {
+        int count = knownChars;
         int end = Math.min(left.length(), right.length());
         while (count < end && left.charAt(count) == right.charAt(count)) {
             count++;

@@ -223,7 +223,9 @@ final class PlanEffect {
             if (verdict.holdsPlace(i)) {
                 Plan.Place place = places.get(i);
                 Allocation first = place(id, place, verdict.nodeOf(i), verdict.amountOf(i));
-                if (places instanceof PlaceColumns columns && evictions.isEmpty()) {
+                if (places instanceof PlaceColumns columns
+                        && columns.arePlain(place.jobVersion())
+                        && evictions.isEmpty()) {
                     end = placeSiblings(first, columns, end, sharedValues(place).group());
                 }
                 placedCount += end - i;

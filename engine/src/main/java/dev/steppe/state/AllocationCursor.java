@@ -35,6 +35,12 @@ public interface AllocationCursor {
     /** The current position, from 0. */
     int position();
 
+    /**
+     * The position of the allocation with this id in a cursor that is ordered by id; negative if it has none. Does not
+     * move. O(log n).
+     */
+    int positionOf(AllocationId id);
+
     /** Allocates. */
     AllocationId id();
 

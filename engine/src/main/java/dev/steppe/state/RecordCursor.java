@@ -6,7 +6,10 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
+import java.util.AbstractList;
+import java.util.Collections;
 import java.util.List;
+import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /** A cursor over allocations that exist as records. */
@@ -37,6 +40,23 @@ final class RecordCursor implements AllocationCursor {
     @Override
     public int position() {
         return position;
+    }
+
+    @Override
+    public int positionOf(AllocationId id) {
+        return Collections.binarySearch(new Ids(), id);
+    }
+
+    private final class Ids extends AbstractList<AllocationId> implements RandomAccess {
+        @Override
+        public AllocationId get(int index) {
+            return records.get(index).id();
+        }
+
+        @Override
+        public int size() {
+            return records.size();
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.steppe.state;
 
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Rows;
 import dev.steppe.state.table.AllocationRow;
@@ -34,6 +35,11 @@ final class StoredCursor extends AllocationRow implements AllocationCursor {
     public void moveTo(int newPosition) {
         position = newPosition;
         seek(ordinals.at(newPosition));
+    }
+
+    @Override
+    public int positionOf(AllocationId id) {
+        return ordinals.placeOf(ordinalOf(id.term(), id.sequence()));
     }
 
     @Override

@@ -41,16 +41,6 @@ final class AssignedResourcesCheck {
                 : "it may use " + held.memoryMaxMb() + " MiB of memory, must be " + memoryMaxMb;
     }
 
-    /** Whether the group requests no port, core or device. */
-    static boolean isNothingRequested(TaskGroup group) {
-        boolean isNothing = group.needs().network().ports().isEmpty();
-        for (int i = 0; isNothing && i < group.tasks().size(); i++) {
-            Task task = group.tasks().get(i);
-            isNothing = task.needs().coreCount() == 0 && task.needs().devices().isEmpty();
-        }
-        return isNothing;
-    }
-
     /** The first resource that is already taken, possibly by the same placement, or null; takes those before it. */
     static @Nullable String take(Held held, Occupancy occupancy) {
         List<Held> parts = new ArrayList<>();
@@ -101,8 +91,11 @@ final class AssignedResourcesCheck {
     private static boolean isAddress(String address, String hostNetwork, Node node) {
         String alias = hostNetwork.isEmpty() ? NodeNetwork.DEFAULT_ALIAS : hostNetwork;
         boolean isTarget = alias.contains("${"); // the alias depends on the node's attributes
-        for (NodeNetwork network : node.equipment().networks()) {
-            for (NodeNetwork.Address candidate : network.addresses()) {
+        List<NodeNetwork> networks = node.equipment().networks();
+        for (int network = 0; network < networks.size(); network++) {
+            List<NodeNetwork.Address> addresses = networks.get(network).addresses();
+            for (int i = 0; i < addresses.size(); i++) {
+                NodeNetwork.Address candidate = addresses.get(i);
                 if (candidate.address().equals(address)
                         && (isTarget || candidate.alias().equals(alias))) {
                     return true;

@@ -7,6 +7,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.GroupGoal;
 import dev.steppe.model.rollout.Deployment;
@@ -28,6 +29,7 @@ final class DeploymentCheck {
         if (plan.deployment().isNone()) {
             return null;
         }
+
         String reason = ofCancellation(plan, job, view);
         if (reason != null || job == null) {
             return reason;
@@ -79,10 +81,12 @@ final class DeploymentCheck {
             }
             TaskGroup group = groups.get(next++);
             boolean isEverywhere = job.spec().type().isOnEveryNode();
-            long totalMin = newOf(plan, goal.group(), view);
+            long totalMin = newOf(plan, goal.group(), new JobAllocations(view, plan.job()));
+            // What is replaced early matters only to a goal above the count.
+            boolean isWithinCount = goal.desiredTotal() >= totalMin && goal.desiredTotal() <= group.count();
             long totalMax = isEverywhere
                     ? (long) group.count() * view.nodeCount()
-                    : (long) group.count() + extraOf(plan, goal.group(), view);
+                    : (long) group.count() + (isWithinCount ? 0 : extraOf(plan, goal.group(), view));
             if (goal.desiredTotal() < totalMin || goal.desiredTotal() > totalMax) {
                 return "group " + goal.group() + " is to bring up " + goal.desiredTotal() + ", must be " + totalMin
                         + " to " + totalMax;
@@ -114,18 +118,21 @@ final class DeploymentCheck {
     }
 
     /** How many allocations the plan itself adds to the deployment, not counting migrations and canaries. */
-    private static int newOf(Plan plan, String group, VerifyView view) {
+    private static int newOf(Plan plan, String group, JobAllocations allocations) {
         int count = 0;
-        for (Plan.Place place : plan.places()) {
-            AllocationId id = place.previous();
-            Allocation previous = id == null ? null : view.allocation(id);
-            boolean isMoved =
-                    previous != null && previous.history().transition().migrate();
-            count += place.group().equals(group) && place.inDeployment() && !place.canary() && !isMoved ? 1 : 0;
+        PlaceColumns places = PlaceColumns.of(plan.places());
+        for (int row = 0; row < places.size(); row++) {
+            if (places.inDeployment(row)
+                    && !places.canary(row)
+                    && places.group(row).equals(group)) {
+                AllocationId id = places.previous(row);
+                AllocationCursor previous = id == null ? null : allocations.find(id);
+                count += previous != null && previous.transition().migrate() ? 0 : 1;
+            }
         }
         for (Plan.InPlace update : plan.updates()) {
-            Allocation row = view.allocation(update.id());
-            count += row != null && row.slot().group().equals(group) ? 1 : 0;
+            AllocationCursor row = allocations.find(update.id());
+            count += row != null && row.group().equals(group) ? 1 : 0;
         }
         return count;
     }
@@ -135,9 +142,7 @@ final class DeploymentCheck {
         int extra = plan.marks().size();
         for (AllocationCursor row = view.cursorOfJob(plan.job()); row.next(); ) {
             ClientStatus client = row.status().client();
-            History.Transition transition = row.hasPlainHistory()
-                    ? History.Transition.NONE
-                    : row.history().transition();
+            History.Transition transition = row.transition();
             boolean isReplaced = client == ClientStatus.FAILED
                     || client == ClientStatus.UNKNOWN
                     || transition.reschedule()

@@ -50,15 +50,14 @@ final class EvictionCheck {
     }
 
     private static @Nullable String ofVictim(PlanContext context, Plan.Eviction eviction) {
-        Allocation victim = context.allocation(eviction.id());
+        Allocation victim = context.view().allocation(eviction.id());
         if (victim == null) {
             return "allocation " + eviction.id() + " to be evicted does not exist";
         }
         if (victim.slot().job().equals(context.plan().job())) {
             return "allocation " + eviction.id() + " to be evicted is one of the job itself";
         }
-        Plan.Place place = context.plan().places().get(eviction.place());
-        String nodeId = place.nodeId();
+        String nodeId = context.places().nodeId(eviction.place());
         if (!victim.nodeId().equals(nodeId)) {
             return "allocation " + eviction.id() + " to be evicted is on " + victim.nodeId() + ", its place on "
                     + nodeId;
@@ -66,7 +65,8 @@ final class EvictionCheck {
         JobVersion owner = ownerOf(context, victim);
         int theirs = owner == null ? PRIORITY_DEFAULT : owner.spec().priority();
         // Beside canaries and in a halted rollout an earlier version is placed, whose own priority counts.
-        JobVersion placed = context.view().jobVersion(context.plan().job(), place.jobVersion());
+        JobVersion placed =
+                context.view().jobVersion(context.plan().job(), context.places().jobVersion(eviction.place()));
         int ours = (placed == null ? context.job() : placed).spec().priority();
         return ours - theirs >= PRIORITY_LEAD
                 ? null
@@ -91,7 +91,7 @@ final class EvictionCheck {
         }
         List<Allocation> victims = new ArrayList<>();
         for (Plan.Eviction eviction : context.plan().evictions()) {
-            Allocation victim = eviction.place() == row ? context.allocation(eviction.id()) : null;
+            Allocation victim = eviction.place() == row ? context.view().allocation(eviction.id()) : null;
             if (victim != null
                     && !victim.isTerminal()
                     && victim.nodeId().equals(node.node().id())) {

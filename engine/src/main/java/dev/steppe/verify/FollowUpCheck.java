@@ -25,6 +25,9 @@ final class FollowUpCheck {
 
     /** Why the whole plan is refused because of its follow-ups, or null. All references to follow-ups must be valid. */
     static @Nullable String refusal(PlanContext context) {
+        if (context.plan().followUps().isEmpty()) {
+            return null;
+        }
         for (Plan.FollowUp followUp : context.plan().followUps()) {
             boolean isKnown = followUp.trigger() == Trigger.ALLOC_FAILURE
                     || followUp.trigger() == Trigger.ALLOC_RESCHEDULE
@@ -53,7 +56,7 @@ final class FollowUpCheck {
 
     private static @Nullable String ofRow(
             PlanContext context, AllocationId id, int position, boolean isDisconnected, boolean isLost) {
-        Allocation row = context.allocation(id);
+        Allocation row = context.view().allocation(id);
         TaskGroup group = row == null ? null : groupOf(context, row);
         if (row == null || group == null) {
             return "allocation " + id + " has a follow-up, but its group is unknown";

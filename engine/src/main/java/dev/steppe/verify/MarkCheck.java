@@ -2,12 +2,12 @@ package dev.steppe.verify;
 
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.MarkKind;
+import dev.steppe.state.AllocationCursor;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +23,8 @@ final class MarkCheck {
     /** Why the whole plan is refused because of its marks and follow-ups, or null. */
     static @Nullable String refusal(PlanContext context) {
         Plan plan = context.plan();
-        for (Plan.Stop stop : plan.stops()) {
+        for (int i = 0; i < plan.stops().size(); i++) {
+            Plan.Stop stop = plan.stops().get(i);
             if (!isValid(plan, stop.followUp())) {
                 return unknown("allocation " + stop.id(), plan, stop.followUp());
             }
@@ -31,12 +32,10 @@ final class MarkCheck {
         if (plan.marks().isEmpty()) {
             return null;
         }
-        boolean isEverywhere =
-                !context.isJobGone() && context.job().spec().type().isOnEveryNode();
+
         Set<MarkKey> seen = new HashSet<>(); // never iterated
         for (Plan.Mark mark : plan.marks()) {
-            Allocation row = context.allocation(mark.id());
-            if (row == null || !row.slot().job().equals(plan.job())) {
+            if (context.allocations().find(mark.id()) == null) {
                 return "allocation " + mark.id() + " has a mark, but does not belong to job " + plan.job();
             }
             if (!isValid(plan, mark.followUp())) {
@@ -44,8 +43,8 @@ final class MarkCheck {
             }
             // System jobs do not replace an allocation elsewhere, so it needs no follow-up while its node is
             // disconnected.
-            boolean needsLook =
-                    mark.kind() == MarkKind.FOLLOW_UP || (mark.kind() == MarkKind.DISCONNECTED && !isEverywhere);
+            boolean needsLook = mark.kind() == MarkKind.FOLLOW_UP
+                    || (mark.kind() == MarkKind.DISCONNECTED && !context.isOnEveryNode());
             if (needsLook != (mark.followUp() != 0)) {
                 return "allocation " + mark.id() + " has mark " + mark.kind() + " with follow-up " + mark.followUp();
             }
@@ -57,12 +56,14 @@ final class MarkCheck {
     }
 
     /** Why this mark is refused, or null. */
-    static @Nullable String ofMark(PlanContext context, Plan.Mark mark, Allocation row) {
+    static @Nullable String ofMark(PlanContext context, Plan.Mark mark) {
+        JobAllocations allocations = context.allocations();
+        AllocationCursor row = allocations.known(mark.id());
         NodeRow node = context.view().node(row.nodeId());
-        boolean stays = !context.isStopped(row.id()) && !row.isServerTerminal();
+        boolean stays = allocations.stopReason() == null && !row.isServerTerminal();
         return switch (mark.kind()) {
             case FOLLOW_UP, FOUND_NO_NODE ->
-                context.mayBeRescheduled(row)
+                allocations.mayBeRescheduled()
                         ? null
                         : "allocation " + mark.id() + " cannot be rescheduled: it is "
                                 + row.status().client();
@@ -83,7 +84,7 @@ final class MarkCheck {
         return status == NodeStatus.DISCONNECTED || status == NodeStatus.DOWN;
     }
 
-    private static boolean wasDisconnected(Allocation row) {
+    private static boolean wasDisconnected(AllocationCursor row) {
         List<History.ServerState> states = row.history().states();
         return row.status().client() == ClientStatus.UNKNOWN
                 || (!states.isEmpty() && states.get(states.size() - 1).client() == ClientStatus.UNKNOWN);

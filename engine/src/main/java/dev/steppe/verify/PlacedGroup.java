@@ -1,10 +1,9 @@
 package dev.steppe.verify;
 
-import dev.steppe.capacity.GroupResources;
-import dev.steppe.capacity.MemoryMax;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.placement.Plan;
+import dev.steppe.model.job.TemplateCache;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.VerifyView;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param mustCount whether they must be part of the deployment
  * @param mayBeCanary whether they may be canaries
  * @param memoryMaxMb maximum memory of each; 0 = as requested, -1 = unlimited
- * @param requested the resources that each takes from its node
+ * @param demands what each needs of its node
  * @param live the numbers of live allocations
  */
 record PlacedGroup(
@@ -26,41 +25,45 @@ record PlacedGroup(
         boolean mustCount,
         boolean mayBeCanary,
         int memoryMaxMb,
-        GroupResources requested,
+        GroupDemands demands,
         PlanContext.LiveCount live) {
-    /** Null if the version or its group does not exist. */
-    static @Nullable PlacedGroup of(PlanContext context, Plan.Place place) {
-        JobVersion version = context.view().jobVersion(context.plan().job(), place.jobVersion());
-        TaskGroup group =
-                version == null ? null : version.spec().group(place.group()).orElse(null);
+    /** The group of place {@code row}; null if the version or its group does not exist. */
+    static @Nullable PlacedGroup of(PlanContext context, int row, TemplateCache<GroupDemands> cache) {
+        String name = context.places().group(row);
+        long number = context.places().jobVersion(row);
+        boolean isCurrent = number == context.job().version();
+        JobVersion version = isCurrent
+                ? context.job()
+                : context.view().jobVersion(context.plan().job(), number);
+        TaskGroup group = version == null ? null : version.spec().group(name).orElse(null);
         if (version == null || group == null) {
             return null;
         }
-        boolean mustCount = version.version() == context.job().version() && context.isDeployed(place.group());
-        Deployment.GroupState state = context.groupState(place.group());
+        boolean mustCount = isCurrent && context.isDeployed(name);
+        Deployment.GroupState state = context.groupState(name);
+        GroupDemands demands = GroupDemands.of(version.spec(), group, cache);
         return new PlacedGroup(
                 version,
                 group,
-                context.job().spec().group(place.group()).orElse(null),
+                isCurrent ? group : context.job().spec().group(name).orElse(null),
                 mustCount,
                 mustCount
-                        && context.desiredCanaries(place.group()) > 0
+                        && context.desiredCanaries(name) > 0
                         && (state == null || !state.canaries().promoted()),
-                memoryMaxMb(context.view(), version, group),
-                GroupResources.of(group),
-                context.liveOf(group.name()));
+                memoryMaxMb(context.view(), version, demands.memoryMaxMb()),
+                demands,
+                context.liveOf(name));
     }
 
     /** The limit differs from the request only if memory oversubscription is enabled. */
-    private static int memoryMaxMb(VerifyView view, JobVersion version, TaskGroup group) {
-        int memoryMaxMb = MemoryMax.of(group);
-        boolean isAllowed = memoryMaxMb != 0
+    private static int memoryMaxMb(VerifyView view, JobVersion version, int limitMb) {
+        boolean isAllowed = limitMb != 0
                 && view.config().in(view.pool(version.spec().nodePool())).memoryOversubscription();
-        return isAllowed ? memoryMaxMb : 0;
+        return isAllowed ? limitMb : 0;
     }
 
-    /** Whether {@code place} belongs to this version and group. */
-    boolean has(Plan.Place place) {
-        return place.jobVersion() == version.version() && place.group().equals(group.name());
+    /** Whether place {@code row} belongs to this version and group. */
+    boolean has(PlaceColumns places, int row) {
+        return places.jobVersion(row) == version.version() && places.group(row).equals(group.name());
     }
 }

@@ -10,6 +10,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.state.AllocationCursor;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -33,12 +34,13 @@ final class PlacementConstraintsCheck {
         this.context = context;
     }
 
-    /** Why the node is infeasible for place {@code row}, or null. Must be called in ascending order. */
+    /**
+     * Why the node is infeasible for place {@code row}, whose group has such constraints, or null. Must be called in
+     * ascending order.
+     */
     @Nullable
     String ofPlace(int row, NodeRow node, JobVersion version, TaskGroup group) {
-        if (!PlacementConstraints.matter(version.spec(), group)) {
-            return null;
-        }
+
         ProposedAllocations now = atPlaces;
         if (now == null) {
             now = afterStops();
@@ -47,17 +49,18 @@ final class PlacementConstraintsCheck {
         for (; next < row; next++) {
             settle(next, now);
         }
-        free(context.plan().places().get(row).previous(), now);
-        return now.refusal(version, group, context.plan().places().get(row).ordinal(), node);
+        free(context.places().previous(row), now);
+        return now.refusal(version, group, context.places().ordinal(row), node);
     }
 
     /** Why the allocation cannot stay on its node, or null. */
     @Nullable
-    String ofUpdate(Allocation allocation, NodeRow node, TaskGroup group) {
+    String ofUpdate(AllocationCursor row, NodeRow node, TaskGroup group) {
         JobVersion job = context.job();
         if (!PlacementConstraints.matter(job.spec(), group)) {
             return null;
         }
+        Allocation allocation = row.record();
         ProposedAllocations now = atUpdates;
         if (now == null) {
             // The planner considers stops first only for jobs that run on every node.
@@ -74,7 +77,9 @@ final class PlacementConstraintsCheck {
     private ProposedAllocations afterStops() {
         ProposedAllocations now = new ProposedAllocations(context.view());
         Set<AllocationId> replaced = new HashSet<>(); // never iterated
-        context.plan().places().forEach(place -> replaced.add(place.previous()));
+        for (int row = 0; row < context.places().size(); row++) {
+            replaced.add(context.places().previous(row));
+        }
         for (Plan.Stop stop : context.plan().stops()) {
             boolean waits = stop.reason() == StopReason.UPDATED || stop.reason() == StopReason.RESCHEDULED;
             if (!waits || !replaced.contains(stop.id())) {
@@ -89,7 +94,8 @@ final class PlacementConstraintsCheck {
         free(place.previous(), now);
         List<Plan.Eviction> evictions = context.plan().evictions();
         for (; nextEviction < evictions.size() && evictions.get(nextEviction).place() == row; nextEviction++) {
-            Allocation victim = context.allocation(evictions.get(nextEviction).id());
+            Allocation victim =
+                    context.view().allocation(evictions.get(nextEviction).id());
             if (victim != null && context.placed().has(row)) {
                 now.remove(victim);
             }
@@ -113,7 +119,8 @@ final class PlacementConstraintsCheck {
     }
 
     private void free(@Nullable AllocationId id, ProposedAllocations now) {
-        Allocation allocation = id == null || !context.isStopped(id) ? null : context.allocation(id);
+        Allocation allocation =
+                id == null || !context.isStopped(id) ? null : context.view().allocation(id);
         if (allocation != null) {
             now.remove(allocation);
         }

@@ -10,9 +10,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.quota.QuotaBudget;
@@ -20,9 +19,9 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The view and the lookups that all checks of one plan share, once its basis has been verified. */
@@ -31,19 +30,25 @@ final class PlanContext {
     private final VerifyView view;
     private final long nowMs;
     private final PlannedJob planned;
-    private final Map<AllocationId, StopReason> stops; // never iterated
+    private final boolean isOnEveryNode;
+    private final PlaceColumns places;
+    private final JobAllocations allocations;
     private final ConditionParser conditionParser;
     private final ConditionCache conditions;
     private final PlacedNodes placed;
     private final @Nullable QuotaBudget quota;
-    private final Set<AllocationId> disconnected = new HashSet<>(); // never iterated
-    private @Nullable Map<String, LiveCount> live;
-    private @Nullable NamedAllocations named;
+    private @Nullable LiveCount latestLive; // null until the allocations are counted
+    private @Nullable Map<String, LiveCount> liveByGroup; // null while there is at most one group; never iterated
 
     /** Numbers of live allocations of a group that count towards its limit: not stopped and not disconnected. */
     static final class LiveCount {
+        private final String group;
         private int regular;
         private int canaries;
+
+        private LiveCount(String group) {
+            this.group = group;
+        }
 
         /** Counts one more allocation. */
         void add(boolean isCanary) {
@@ -54,21 +59,22 @@ final class PlanContext {
 
     /** The context of a plan that is verified against {@code view} at log time {@code nowMs}. */
     PlanContext(Plan plan, VerifyView view, long nowMs, PlannedJob planned, ConditionCache conditions) {
+        allocations = new JobAllocations(view, plan.job());
         this.plan = plan;
         this.view = view;
         this.nowMs = nowMs;
         this.planned = planned;
+        isOnEveryNode =
+                planned.current() != null && planned.current().spec().type().isOnEveryNode();
         conditionParser = ConditionParser.in(view::follows);
         this.conditions = conditions;
-        placed = new PlacedNodes(plan.places().size());
-        quota = plan.places().isEmpty() ? null : Quota.budgetOf(view, plan.job().namespace());
-        stops = plan.stops().isEmpty() ? Map.of() : new HashMap<>();
-        for (Plan.Stop stop : plan.stops()) {
-            stops.put(stop.id(), stop.reason());
-        }
-        for (Plan.Mark mark : plan.marks()) {
-            if (mark.kind() == Plan.MarkKind.DISCONNECTED && isNotReady(view.allocation(mark.id()))) {
-                disconnected.add(mark.id());
+        places = PlaceColumns.of(plan.places());
+        placed = new PlacedNodes(places.size());
+        quota = places.isEmpty() ? null : Quota.budgetOf(view, plan.job().namespace());
+        for (int i = 0; i < plan.marks().size(); i++) {
+            Plan.Mark mark = plan.marks().get(i);
+            if (mark.kind() == Plan.MarkKind.DISCONNECTED && isNotReady(allocations.find(mark.id()))) {
+                allocations.note(JobAllocations.DISCONNECTED);
             }
         }
     }
@@ -83,18 +89,19 @@ final class PlanContext {
         return view;
     }
 
-    /** The allocation in the view, or null. */
-    @Nullable
-    Allocation allocation(AllocationId id) {
-        if (named == null) {
-            named = new NamedAllocations(
-                    view,
-                    plan.stops().size()
-                            + plan.updates().size()
-                            + plan.marks().size()
-                            + plan.evictions().size());
-        }
-        return named.get(id);
+    /** Its placements. */
+    PlaceColumns places() {
+        return places;
+    }
+
+    /** The name that place {@code row} would have. */
+    String nameOf(int row) {
+        return new Allocation.Slot(plan.job(), places.group(row), places.ordinal(row)).name();
+    }
+
+    /** The allocations of its job. */
+    JobAllocations allocations() {
+        return allocations;
     }
 
     /** The parser for constraints in this region. */
@@ -131,13 +138,18 @@ final class PlanContext {
         return job;
     }
 
+    /** Whether the job exists and runs on every node. */
+    boolean isOnEveryNode() {
+        return isOnEveryNode;
+    }
+
     /** Whether the job was purged. */
     boolean isJobGone() {
         return planned.current() == null;
     }
 
     /** Whether the allocation runs the current version. */
-    boolean isCurrent(Allocation row) {
+    boolean isCurrent(AllocationCursor row) {
         return row.origin().jobVersion() == job().version()
                 && row.origin().jobCreateIndex() == job().indexes().createIndex();
     }
@@ -155,45 +167,12 @@ final class PlanContext {
 
     /** Whether the plan stops the allocation. */
     boolean isStopped(AllocationId id) {
-        return stops.containsKey(id);
+        return allocations.stopReasonOf(id) != null;
     }
 
-    /** The same for the allocation of a cursor. */
-    boolean isStopped(AllocationCursor row) {
-        return !stops.isEmpty() && stops.containsKey(row.id());
-    }
-
-    /** The reason for which the plan stops the allocation; null if it does not. */
-    @Nullable
-    StopReason stoppedFor(AllocationId id) {
-        return stops.get(id);
-    }
-
-    private boolean isNotReady(@Nullable Allocation row) {
+    private boolean isNotReady(@Nullable AllocationCursor row) {
         NodeRow node = row == null ? null : view.node(row.nodeId());
         return node != null && node.status() != NodeStatus.READY;
-    }
-
-    /**
-     * Whether the allocation may be rescheduled: it failed, was asked to be rescheduled, or its node is disconnected.
-     */
-    boolean mayBeRescheduled(Allocation row) {
-        ClientStatus client = row.status().client();
-        return client == ClientStatus.FAILED
-                || (client == ClientStatus.LOST && row.history().tracker().last() == History.Last.FOUND_NO_NODE)
-                || row.history().transition().reschedule()
-                || row.history().transition().forceReschedule()
-                || isDisconnected(row);
-    }
-
-    /** Whether its node is disconnected, according to the plan or the view. */
-    boolean isDisconnected(Allocation row) {
-        return row.status().client() == ClientStatus.UNKNOWN || disconnected.contains(row.id());
-    }
-
-    private boolean isDisconnected(AllocationCursor row) {
-        return row.status().client() == ClientStatus.UNKNOWN
-                || (!disconnected.isEmpty() && disconnected.contains(row.id()));
     }
 
     /**
@@ -202,8 +181,8 @@ final class PlanContext {
      */
     boolean isHalted() {
         Deployment last = planned.latest();
-        return job().spec().multiregion() != null
-                && last != null
+        return last != null
+                && job().spec().multiregion() != null
                 && last.status().isAbsorbed();
     }
 
@@ -229,12 +208,16 @@ final class PlanContext {
         if (now != null) {
             return stateIn(now, group) != null;
         }
-        for (Plan.GroupGoal goal : plan.deployment().create()) {
-            if (goal.group().equals(group)) {
-                return true;
+        return goalOf(group, plan.deployment().create()) != null;
+    }
+
+    private static Plan.@Nullable GroupGoal goalOf(String group, List<Plan.GroupGoal> goals) {
+        for (int i = 0; i < goals.size(); i++) {
+            if (goals.get(i).group().equals(group)) {
+                return goals.get(i);
             }
         }
-        return false;
+        return null;
     }
 
     /** The deployment of an allocation after an in-place update: the active one, or 0; -1 if the plan creates it. */
@@ -247,22 +230,21 @@ final class PlanContext {
     }
 
     /**
-     * Whether the placement replaces an allocation that has counted for the group so far, so that the total does not
-     * grow. Lost allocations do not count, and are replaced only up to the limit.
+     * Whether place {@code row} replaces an allocation that has counted for the group so far, so that the total does
+     * not grow. Lost allocations do not count, and are replaced only up to the limit.
      */
-    boolean isSuccessor(Plan.Place place) {
-        AllocationId previous = place.previous();
-        StopReason reason = previous == null ? null : stops.get(previous);
-        return place.rescheduled() || (reason != null && reason != StopReason.LOST);
+    boolean isSuccessor(int row) {
+        AllocationId previous = places.previous(row);
+        StopReason reason = previous == null ? null : allocations.stopReasonOf(previous);
+        return places.rescheduled(row) || (reason != null && reason != StopReason.LOST);
     }
 
     /** The desired number of canaries of the group, after the plan's changes to the deployment. */
     int desiredCanaries(String group) {
         Plan.DeploymentChange change = plan.deployment();
-        for (Plan.GroupGoal goal : change.create().isEmpty() ? change.adjust() : change.create()) {
-            if (goal.group().equals(group)) {
-                return goal.desiredCanaries();
-            }
+        Plan.GroupGoal goal = goalOf(group, change.create().isEmpty() ? change.adjust() : change.create());
+        if (goal != null) {
+            return goal.desiredCanaries();
         }
         Deployment.GroupState state = groupState(group);
         return state == null ? 0 : state.canaries().desiredCount();
@@ -280,21 +262,32 @@ final class PlanContext {
 
     /** The numbers of live allocations of the group; the caller adds accepted placements. */
     LiveCount liveOf(String group) {
-        return live().computeIfAbsent(group, unused -> new LiveCount());
+        if (latestLive == null) {
+            latestLive = new LiveCount(group);
+            countLive();
+        }
+        return countOf(group);
     }
 
-    private Map<String, LiveCount> live() {
-        Map<String, LiveCount> counted = live;
-        if (counted == null) {
-            counted = new HashMap<>(); // never iterated
-            for (AllocationCursor row = view.cursorOfJob(plan.job()); row.next(); ) {
-                if (!row.isTerminal() && !isStopped(row) && !isDisconnected(row)) {
-                    counted.computeIfAbsent(row.group(), unused -> new LiveCount())
-                            .add(row.origin().canary());
-                }
+    private void countLive() {
+        AllocationCursor row = allocations.rows();
+        for (int position = 0; position < row.count(); position++) {
+            row.moveTo(position);
+            if (!row.isTerminal() && allocations.stopReason() == null && !allocations.isDisconnected()) {
+                countOf(row.group()).add(row.origin().canary());
             }
-            live = counted;
         }
-        return counted;
+    }
+
+    private LiveCount countOf(String group) {
+        LiveCount count = Objects.requireNonNull(latestLive);
+        if (!count.group.equals(group)) {
+            if (liveByGroup == null) {
+                liveByGroup = new HashMap<>(Map.of(count.group, count));
+            }
+            count = liveByGroup.computeIfAbsent(group, LiveCount::new);
+            latestLive = count;
+        }
+        return count;
     }
 }

@@ -1,14 +1,12 @@
 package dev.steppe.verify;
 
-import dev.steppe.base.Invariant;
 import dev.steppe.feasible.ConditionCache;
+import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import dev.steppe.verify.PlanVerdict.RowKind;
 import dev.steppe.verify.PlanVerdict.RowRefusal;
@@ -31,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlanVerifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();
     private final ConditionCache conditions = new ConditionCache();
+    private final TemplateCache<GroupDemands> demands = new TemplateCache<>();
 
     /**
      * The parts of {@code plan} that are valid in {@code view}. Costs O(rows of the plan), and O(allocations of the
@@ -59,7 +58,7 @@ public final class PlanVerifier {
             reason = FollowUpCheck.refusal(context);
         }
         if (reason == null) {
-            reason = PlacementCheck.refusal(context);
+            reason = ReplacementCheck.refusal(context);
         }
         if (reason == null) {
             reason = EvictionCheck.refusal(context);
@@ -73,14 +72,9 @@ public final class PlanVerifier {
         PlacementConstraintsCheck constraintsCheck = new PlacementConstraintsCheck(context);
         updates(context, constraintsCheck, refusals);
         marks(context, refusals);
-        PlacementCheck places = new PlacementCheck(context, capacity, constraintsCheck);
-        PlainPlacementCheck plain = context.plan().places() instanceof PlaceColumns columns
-                ? new PlainPlacementCheck(context, capacity, columns)
-                : null;
-        for (int row = 0; row < context.plan().places().size(); row++) {
-            if (plain == null || !plain.accepts(row)) {
-                note(refusals, RowKind.PLACE, row, places.ofPlace(row));
-            }
+        PlacementCheck places = new PlacementCheck(context, capacity, constraintsCheck, demands);
+        for (int row = 0; row < context.places().size(); row++) {
+            note(refusals, RowKind.PLACE, row, places.ofPlace(row));
         }
         return verdict(context.plan(), refusals, context.placed());
     }
@@ -88,7 +82,8 @@ public final class PlanVerifier {
     private void stops(PlanContext context, List<RowRefusal> refusals) {
         List<Plan.Stop> stops = context.plan().stops();
         for (int row = 0; row < stops.size(); row++) {
-            Allocation allocation = known(context, stops.get(row).id());
+            AllocationCursor allocation =
+                    context.allocations().known(stops.get(row).id());
             note(refusals, RowKind.STOP, row, StopCheck.ofStop(stops.get(row), allocation));
             NodeRow node = context.view().node(allocation.nodeId());
             if (node != null && !allocation.isTerminal()) {
@@ -96,7 +91,7 @@ public final class PlanVerifier {
             }
             QuotaBudget quota = context.quota();
             if (quota != null && !allocation.isTerminal()) {
-                quota.release(Usage.of(allocation));
+                quota.release(Usage.of(allocation.resources(), allocation.held()));
             }
         }
     }
@@ -106,7 +101,7 @@ public final class PlanVerifier {
         List<Plan.InPlace> updates = context.plan().updates();
         for (int row = 0; row < updates.size(); row++) {
             Plan.InPlace update = updates.get(row);
-            Allocation allocation = known(context, update.id());
+            AllocationCursor allocation = context.allocations().known(update.id());
             note(refusals, RowKind.UPDATE, row, StopCheck.ofUpdate(context, constraintsCheck, update, allocation));
         }
     }
@@ -114,8 +109,7 @@ public final class PlanVerifier {
     private static void marks(PlanContext context, List<RowRefusal> refusals) {
         List<Plan.Mark> marks = context.plan().marks();
         for (int row = 0; row < marks.size(); row++) {
-            Plan.Mark mark = marks.get(row);
-            note(refusals, RowKind.MARK, row, MarkCheck.ofMark(context, mark, known(context, mark.id())));
+            note(refusals, RowKind.MARK, row, MarkCheck.ofMark(context, marks.get(row)));
         }
     }
 
@@ -139,13 +133,5 @@ public final class PlanVerifier {
         if (reason != null) {
             refusals.add(new RowRefusal(kind, row, reason));
         }
-    }
-
-    private static Allocation known(PlanContext context, AllocationId id) {
-        Allocation row = context.allocation(id);
-        if (row == null) {
-            throw Invariant.broken("an allocation disappeared while a plan was verified", id.toString());
-        }
-        return row;
     }
 }

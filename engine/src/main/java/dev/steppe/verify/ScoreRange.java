@@ -21,17 +21,18 @@ final class ScoreRange {
 
     private ScoreRange() {}
 
-    static boolean isAlwaysValid(int score) {
-        return score >= -ONE && score <= ONE;
+    /**
+     * Why the score of place {@code row} of this group is invalid, or null. Costs nothing if it is between -1 and 1.
+     */
+    static @Nullable String refusal(PlanContext context, int row, PlacedGroup kind) {
+        int score = context.places().score(row);
+        return score >= -ONE && score <= ONE
+                ? null
+                : ofOutlier(context, row, kind.version().spec(), kind.group());
     }
 
-    /** Why the score of a place of this version is invalid, or null. Costs nothing if it is between -1 and 1. */
-    static @Nullable String refusal(PlanContext context, Job job, Plan.Place place) {
-        int score = place.score();
-        TaskGroup group = isAlwaysValid(score) ? null : job.group(place.group()).orElse(null);
-        if (group == null) {
-            return null;
-        }
+    private static @Nullable String ofOutlier(PlanContext context, int row, Job job, TaskGroup group) {
+        int score = context.places().score(row);
         long others = (long) context.view().allocationCountOf(context.plan().job())
                 + context.plan().places().size();
         long count = Math.max(1, group.count());
@@ -49,7 +50,7 @@ final class ScoreRange {
         long most = Math.min(Plan.Place.SCORE_MAX, Math.max(ONE, above / 2 + 1));
         return score >= least && score <= most
                 ? null
-                : job.key().id() + "." + group.name() + "[" + place.ordinal() + "] has score " + score
+                : job.key().id() + "." + group.name() + "[" + context.places().ordinal(row) + "] has score " + score
                         + ", which is not between " + least + " and " + most;
     }
 }

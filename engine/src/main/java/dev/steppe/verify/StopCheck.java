@@ -1,5 +1,6 @@
 package dev.steppe.verify;
 
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
@@ -9,40 +10,41 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.reconcile.RunLimit;
-import java.util.HashSet;
-import java.util.Set;
+import dev.steppe.state.AllocationCursor;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies the rows about existing allocations: stops and in-place updates. */
 final class StopCheck {
     private StopCheck() {}
 
-    /** Why the whole plan is refused because of the allocations that it names, or null. */
+    /** Why the whole plan is refused because of the allocations that it names, or null. Notes the stops. */
     static @Nullable String refusal(PlanContext context) {
-        Set<AllocationId> named = new HashSet<>(); // never iterated
-        for (Plan.Stop stop : context.plan().stops()) {
-            String reason = ofId(context, stop.id(), named);
-            if (reason == null) {
-                reason = ofLoss(context, stop);
-            }
-            if (reason == null) {
-                reason = ofReason(context, stop);
-            }
-            if (reason != null) {
-                return reason;
-            }
+        List<Plan.Stop> stops = context.plan().stops();
+        String reason = null;
+        for (int i = 0; i < stops.size() && reason == null; i++) {
+            reason = ofNamedStop(context, stops.get(i));
         }
-        for (Plan.InPlace update : context.plan().updates()) {
-            String reason = ofId(context, update.id(), named);
-            if (reason != null) {
-                return reason;
-            }
+        List<Plan.InPlace> updates = context.plan().updates();
+        for (int i = 0; i < updates.size() && reason == null; i++) {
+            reason = ofId(context, updates.get(i).id());
         }
-        return null;
+        return reason;
+    }
+
+    private static @Nullable String ofNamedStop(PlanContext context, Plan.Stop stop) {
+        String reason = ofId(context, stop.id());
+        if (reason != null) {
+            return reason;
+        }
+        context.allocations().noteStop(stop.reason());
+        AllocationCursor row = context.allocations().rows();
+        reason = ofLoss(context, stop, row);
+        return reason != null ? reason : ofReason(context, stop, row);
     }
 
     /** Why this row is refused, or null. An allocation that was already stopped may still be marked as lost. */
-    static @Nullable String ofStop(Plan.Stop stop, Allocation row) {
+    static @Nullable String ofStop(Plan.Stop stop, AllocationCursor row) {
         ClientStatus client = row.status().client();
         boolean isOver = client.isTerminal() || !(stop.lost() || client == ClientStatus.UNKNOWN);
         return row.isServerTerminal() && isOver
@@ -52,14 +54,17 @@ final class StopCheck {
 
     /** Why this row is refused, or null. */
     static @Nullable String ofUpdate(
-            PlanContext context, PlacementConstraintsCheck constraintsCheck, Plan.InPlace update, Allocation row) {
-        String group = row.slot().group();
+            PlanContext context,
+            PlacementConstraintsCheck constraintsCheck,
+            Plan.InPlace update,
+            AllocationCursor row) {
+        String group = row.group();
         if (row.isTerminal()) {
             return "allocation " + row.id() + " ended and cannot be updated in place";
         }
         TaskGroup wanted = context.job().spec().group(group).orElse(null);
         if (wanted == null) {
-            return row.slot().name() + " is not wanted in version "
+            return row.record().slot().name() + " is not wanted in version "
                     + context.job().version();
         }
         String reason = ofNode(context, constraintsCheck, row, wanted);
@@ -79,46 +84,50 @@ final class StopCheck {
 
     /** Why the node is no longer feasible, or null. */
     private static @Nullable String ofNode(
-            PlanContext context, PlacementConstraintsCheck constraintsCheck, Allocation row, TaskGroup wanted) {
+            PlanContext context, PlacementConstraintsCheck constraintsCheck, AllocationCursor row, TaskGroup wanted) {
         NodeRow node = context.view().node(row.nodeId());
         if (node == null) {
             return "it does not exist";
         }
-        Allocation.Origin origin = row.origin();
-        JobVersion own = context.view().jobVersion(row.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
-        if (own != null
-                && RunLimit.isOnlyRelevantChange(own.spec(), context.job().spec(), wanted.name())) {
+        if (isOnlyRunLimitChanged(context, row, wanted)) {
             return null;
         }
         String reason = context.infeasibility(context.job().spec(), wanted, node);
         return reason == null ? constraintsCheck.ofUpdate(row, node, wanted) : reason;
     }
 
-    private static @Nullable String ofId(PlanContext context, AllocationId id, Set<AllocationId> named) {
-        Allocation row = context.allocation(id);
-        if (row == null) {
-            return "allocation " + id + " does not exist";
+    private static boolean isOnlyRunLimitChanged(PlanContext context, AllocationCursor row, TaskGroup wanted) {
+        Job spec = context.job().spec();
+        Allocation.Origin origin = row.origin();
+        JobVersion own = spec.type().runsToCompletion()
+                ? context.view().jobVersion(row.job(), origin.jobCreateIndex(), origin.jobVersion())
+                : null;
+        return own != null && RunLimit.isOnlyRelevantChange(own.spec(), spec, wanted.name());
+    }
+
+    /** Leaves the cursor at the allocation, unless there is a reason. */
+    private static @Nullable String ofId(PlanContext context, AllocationId id) {
+        if (context.allocations().find(id) == null) {
+            Allocation other = context.view().allocation(id);
+            return other == null
+                    ? "allocation " + id + " does not exist"
+                    : "allocation " + id + " is one of job " + other.slot().job() + ", not of "
+                            + context.plan().job();
         }
-        if (!row.slot().job().equals(context.plan().job())) {
-            return "allocation " + id + " is one of job " + row.slot().job() + ", not of "
-                    + context.plan().job();
-        }
-        return named.add(id) ? null : "allocation " + id + " is stopped or updated twice";
+        return context.allocations().note(JobAllocations.CHANGED)
+                ? null
+                : "allocation " + id + " is stopped or updated twice";
     }
 
     /** The reason of a stop must match the state of the allocation; "not needed" is always valid. */
-    private static @Nullable String ofReason(PlanContext context, Plan.Stop stop) {
-        Allocation row = context.allocation(stop.id());
-        if (row == null) {
-            return null;
-        }
+    private static @Nullable String ofReason(PlanContext context, Plan.Stop stop, AllocationCursor row) {
         boolean isTrue = switch (stop.reason()) {
             case NOT_NEEDED, LOST -> true;
             case PURGED -> context.isJobGone();
-            case MIGRATING -> row.history().transition().migrate();
+            case MIGRATING -> row.transition().migrate();
             case CANARY -> row.origin().canary();
             case UPDATED -> !context.isJobGone() && !context.isCurrent(row);
-            case RESCHEDULED -> context.mayBeRescheduled(row);
+            case RESCHEDULED -> context.allocations().mayBeRescheduled();
             case RECONNECTED -> isSuccessor(context, row);
         };
         return isTrue
@@ -128,18 +137,17 @@ final class StopCheck {
     }
 
     /** Whether it replaced an allocation that is still live. */
-    private static boolean isSuccessor(PlanContext context, Allocation row) {
+    private static boolean isSuccessor(PlanContext context, AllocationCursor row) {
         AllocationId id = row.previous();
-        Allocation previous = id == null ? null : context.allocation(id);
+        AllocationCursor previous = id == null ? null : context.allocations().find(id);
         return previous != null && !previous.isServerTerminal();
     }
 
-    private static @Nullable String ofLoss(PlanContext context, Plan.Stop stop) {
+    private static @Nullable String ofLoss(PlanContext context, Plan.Stop stop, AllocationCursor row) {
         if (stop.lost() != (stop.reason() == Plan.StopReason.LOST)) {
             return "allocation " + stop.id() + " lost: " + stop.lost() + ", because: " + stop.reason();
         }
-        Allocation row = context.allocation(stop.id());
-        if (!stop.lost() || row == null || row.status().client() == ClientStatus.UNKNOWN) {
+        if (!stop.lost() || row.status().client() == ClientStatus.UNKNOWN) {
             return null;
         }
         NodeRow node = context.view().node(row.nodeId());

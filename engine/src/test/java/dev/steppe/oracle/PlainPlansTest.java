@@ -3,6 +3,7 @@ package dev.steppe.oracle;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
@@ -21,12 +22,12 @@ import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateRecount;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
-import dev.steppe.verify.BothForms;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Plain placements are verified and written from their columns with the same result as from their records. */
+/** Careless plans have the same result whether apply gets their columns from the planner or from the log. */
 final class PlainPlansTest {
     private static final int REGIONS = 16;
     private static final int STEPS = 40;
@@ -35,44 +36,31 @@ final class PlainPlansTest {
     private int refusedCount;
 
     @Test
-    void columnsAndRecordsComeToTheSameState() {
+    void handedAndDecodedPlansComeToTheSameState() {
+        CommandCodec codec = new CommandCodec();
+        ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         for (int seed = 1; seed <= REGIONS; seed++) {
             RegionHistory region = region(new SplittableRandom(seed));
-            StateStore ofRecords = new StateStore();
-            StateStore ofColumns = new StateStore();
-            EngineFsm records = new EngineFsm(ofRecords, view -> {});
-            EngineFsm columns = new EngineFsm(ofColumns, view -> {});
+            StateStore ofHanded = new StateStore();
+            StateStore ofDecoded = new StateStore();
+            EngineFsm handed = new EngineFsm(ofHanded, view -> {});
+            EngineFsm decoded = new EngineFsm(ofDecoded, view -> {});
             long index = 0;
             for (RegionHistory.Entry entry : region.log()) {
                 EntryPosition at = new EntryPosition().at(++index, RegionHistory.TERM, entry.nowMs());
                 assertEquals(
-                        records.apply(at, inForm(entry.command(), false)),
-                        columns.apply(at, inForm(entry.command(), true)),
+                        handed.apply(at, entry.command()),
+                        decoded.apply(at, bytes, 0, codec.encode(entry.command(), bytes, 0)),
                         "seed " + seed + " entry " + index);
-                assertEquals(records.stateHash(), columns.stateHash(), "seed " + seed + " entry " + index);
+                assertEquals(handed.stateHash(), decoded.stateHash(), "seed " + seed + " entry " + index);
             }
-            assertEquals(StateRecount.answers(ofRecords.tx()), StateRecount.answers(ofColumns.tx()));
-            ofRecords
-                    .tx()
+            assertEquals(StateRecount.answers(ofHanded.tx()), StateRecount.answers(ofDecoded.tx()));
+            ofHanded.tx()
                     .forEachJob(job -> assertEquals(
-                            ofRecords.tx().allocationsOfJob(job.key()),
-                            ofColumns.tx().allocationsOfJob(job.key())));
+                            ofHanded.tx().allocationsOfJob(job.key()),
+                            ofDecoded.tx().allocationsOfJob(job.key())));
         }
         assertTrue(placedCount > 100 && refusedCount > 100, placedCount + " placed, " + refusedCount + " refused");
-    }
-
-    private static Command inForm(Command command, boolean asColumns) {
-        return command instanceof Command.CommitPlans plans
-                ? new Command.CommitPlans(
-                        plans.term(),
-                        plans.plans().stream()
-                                .map(numbered -> new Command.CommitPlans.Numbered(
-                                        numbered.sequence(),
-                                        asColumns
-                                                ? BothForms.asColumns(numbered.plan())
-                                                : BothForms.asRecords(numbered.plan())))
-                                .toList())
-                : command;
     }
 
     /** Each evaluation gets a careless plan, and then mostly the planner's. */

@@ -32,7 +32,7 @@ final class PlanVerifierTest {
     @Test
     void acceptsValidPlans() {
         for (Plan plan : PlanAlterations.valid()) {
-            PlanVerdict verdict = BothForms.verify(verifier, plan, store.view(), NOW_MS);
+            PlanVerdict verdict = verifier.verify(plan, store.view(), NOW_MS);
             assertInstanceOf(PlanVerdict.Accepted.class, verdict, () -> words(verdict));
         }
     }
@@ -40,7 +40,7 @@ final class PlanVerifierTest {
     @ParameterizedTest
     @MethodSource("alterations")
     void refusesAPlanWithOneWrongField(PlanAlterations.Alteration alteration) {
-        PlanVerdict verdict = BothForms.verify(verifier, alteration.plan(), store.view(), NOW_MS);
+        PlanVerdict verdict = verifier.verify(alteration.plan(), store.view(), NOW_MS);
         assertEquals(
                 alteration.isWhole() ? PlanVerdict.Refused.class : PlanVerdict.Partial.class,
                 verdict.getClass(),
@@ -53,7 +53,7 @@ final class PlanVerifierTest {
         Plan.Place first = web.places().get(0);
         Plan.Place onFull =
                 new Plan.Place(first.group(), first.ordinal(), "n3", 3, 2, true, first.previous(), first.score());
-        PlanVerdict verdict = BothForms.verify(verifier, withPlaces(web, List.of(onFull)), store.view(), NOW_MS);
+        PlanVerdict verdict = verifier.verify(withPlaces(web, List.of(onFull)), store.view(), NOW_MS);
         PlanVerdict.Partial partial = assertInstanceOf(PlanVerdict.Partial.class, verdict);
         assertEquals("n3 refused: cpu 0+1000 > 500", partial.refusals().get(0).reason());
         assertFalse(partial.holdsPlace(0));
@@ -73,7 +73,7 @@ final class PlanVerifierTest {
     void refusesAPlainPlacementOfAHaltedVersion() {
         assertEquals(
                 "off.g[1] of version 2, must be of 0",
-                BothForms.verify(verifier, plainPlanOfOff(), store.view(), NOW_MS)
+                verifier.verify(plainPlanOfOff(), store.view(), NOW_MS)
                         .refusals()
                         .get(0)
                         .reason());
@@ -87,7 +87,7 @@ final class PlanVerifierTest {
                 .putJob(halted.toBuilder()
                         .spec(halted.spec().withMultiregion(null))
                         .build());
-        assertInstanceOf(PlanVerdict.Accepted.class, BothForms.verify(verifier, plan, store.tx(), NOW_MS));
+        assertInstanceOf(PlanVerdict.Accepted.class, verifier.verify(plan, store.tx(), NOW_MS));
         for (Write write : List.of(
                 Quota.TABLE.put("q", Quota.of(QuotaLimit.of(1, 0)), Command.ANY_INDEX),
                 Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX))) {
@@ -95,7 +95,7 @@ final class PlanVerifierTest {
         }
         assertEquals(
                 "quota q: cpu exhausted",
-                BothForms.verify(verifier, plan, store.tx(), NOW_MS)
+                verifier.verify(plan, store.tx(), NOW_MS)
                         .refusals()
                         .get(0)
                         .reason()
@@ -106,7 +106,7 @@ final class PlanVerifierTest {
     void countsThePlansOwnStopsAndPlaces() {
         Plan web = PlanAlterations.valid().get(0);
         // n1 has 6000: four live allocations hold 4000, two of them are stopped, four places request 4000.
-        assertInstanceOf(PlanVerdict.Accepted.class, BothForms.verify(verifier, web, store.view(), NOW_MS));
+        assertInstanceOf(PlanVerdict.Accepted.class, verifier.verify(web, store.view(), NOW_MS));
         Plan.Place last = web.places().get(3);
         Plan.Stop kept = web.stops().get(2);
         Plan oneStopLess = new Plan(
@@ -118,8 +118,8 @@ final class PlanVerifierTest {
                 web.stops().stream().filter(stop -> !stop.equals(kept)).toList(),
                 web.updates(),
                 web.deployment());
-        PlanVerdict.Partial partial = assertInstanceOf(
-                PlanVerdict.Partial.class, BothForms.verify(verifier, oneStopLess, store.view(), NOW_MS));
+        PlanVerdict.Partial partial =
+                assertInstanceOf(PlanVerdict.Partial.class, verifier.verify(oneStopLess, store.view(), NOW_MS));
         assertTrue(partial.holdsPlace(2));
         assertFalse(partial.holdsPlace(3), last::toString);
         assertEquals(
@@ -162,7 +162,7 @@ final class PlanVerifierTest {
                 web.deployment());
         assertEquals(
                 "nx refused: it does not exist",
-                assertInstanceOf(PlanVerdict.Refused.class, BothForms.verify(verifier, wrong, store.tx(), NOW_MS))
+                assertInstanceOf(PlanVerdict.Refused.class, verifier.verify(wrong, store.tx(), NOW_MS))
                         .reason());
     }
 
@@ -173,7 +173,7 @@ final class PlanVerifierTest {
         store.tx()
                 .putJob(new JobVersion(
                         row.spec(), row.version(), row.specVersion(), row.specHash(), false, true, 0, row.indexes()));
-        assertInstanceOf(PlanVerdict.Refused.class, BothForms.verify(verifier, web, store.tx(), NOW_MS));
+        assertInstanceOf(PlanVerdict.Refused.class, verifier.verify(web, store.tx(), NOW_MS));
         Plan onlyStops = new Plan(
                 web.evalId(),
                 web.job(),
@@ -183,7 +183,7 @@ final class PlanVerifierTest {
                 web.stops(),
                 List.of(),
                 Plan.DeploymentChange.NONE);
-        assertInstanceOf(PlanVerdict.Accepted.class, BothForms.verify(verifier, onlyStops, store.tx(), NOW_MS));
+        assertInstanceOf(PlanVerdict.Accepted.class, verifier.verify(onlyStops, store.tx(), NOW_MS));
     }
 
     /** Reports change no index on which a plan is based, so apply can meet goals that were valid for the planner. */
@@ -203,11 +203,11 @@ final class PlanVerifierTest {
                         web.deployment().cancelId(),
                         false));
         report(web, Allocation.ClientStatus.UNKNOWN);
-        assertInstanceOf(PlanVerdict.Accepted.class, BothForms.verify(verifier, withOneMore, store.tx(), NOW_MS));
+        assertInstanceOf(PlanVerdict.Accepted.class, verifier.verify(withOneMore, store.tx(), NOW_MS));
         report(web, Allocation.ClientStatus.RUNNING);
         assertEquals(
                 "group g is to bring up 6, must be 4 to 5",
-                assertInstanceOf(PlanVerdict.Refused.class, BothForms.verify(verifier, withOneMore, store.tx(), NOW_MS))
+                assertInstanceOf(PlanVerdict.Refused.class, verifier.verify(withOneMore, store.tx(), NOW_MS))
                         .reason());
     }
 
@@ -233,10 +233,10 @@ final class PlanVerifierTest {
         Plan web = PlanAlterations.valid().get(0);
         Plan.Place first = web.places().get(0);
         Plan low = withPlaces(web, List.of(new Plan.Place("g", 0, "n1", 1, 2, true, first.previous(), -1_250_000)));
-        assertInstanceOf(PlanVerdict.Accepted.class, BothForms.verify(verifier, low, store.tx(), NOW_MS));
+        assertInstanceOf(PlanVerdict.Accepted.class, verifier.verify(low, store.tx(), NOW_MS));
         report(web, Allocation.ClientStatus.COMPLETE);
         store.tx().removeAllocations(List.of(untouched(web)));
-        assertInstanceOf(PlanVerdict.Partial.class, BothForms.verify(verifier, low, store.tx(), NOW_MS));
+        assertInstanceOf(PlanVerdict.Partial.class, verifier.verify(low, store.tx(), NOW_MS));
     }
 
     private static Plan withPlaces(Plan plan, List<Plan.Place> places) {

@@ -3,18 +3,26 @@ package dev.steppe.model.placement;
 import dev.steppe.base.Internal;
 import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The placements of a plan as columns, if they are plain: of one job version, outside of deployments, replacing nothing
- * and holding nothing but amounts. As a list it creates each {@link Plan.Place} on demand. Immutable, any thread.
+ * The placements of a plan as columns, which have the names of the components of {@link Plan.Place}. Planner, codecs,
+ * verification and apply all read these; as a list, it creates each record on demand. A column that is not used takes
+ * no memory. Immutable, any thread.
  */
 @Internal
 public final class PlaceColumns extends AbstractList<Plan.Place> implements RandomAccess {
+    private static final PlaceColumns EMPTY = new Builder(0, 0).build();
 
-    private final long jobVersion;
+    private static final int IN_DEPLOYMENT = 1;
+    private static final int CANARY = 1 << 1;
+    private static final int RESCHEDULED = 1 << 2;
+
     private final int count;
+    private final long firstJobVersion;
 
     /** Group and node of each placement, in turn. */
     private final String[] names;
@@ -22,11 +30,34 @@ public final class PlaceColumns extends AbstractList<Plan.Place> implements Rand
     /** Of each placement, in turn: the spec index of its node, and its ordinal and score. */
     private final long[] numbers;
 
+    // Null if no placement uses them.
+    private final long @Nullable [] versionDifferences;
+    private final byte @Nullable [] flags;
+    private final @Nullable AllocationId @Nullable [] previous;
+    private final @Nullable Held @Nullable [] held;
+
     private PlaceColumns(Builder from) {
-        jobVersion = from.jobVersion;
         count = from.count;
+        firstJobVersion = from.firstJobVersion;
         names = from.names;
         numbers = from.numbers;
+        versionDifferences = from.versionDifferences;
+        flags = from.flags;
+        previous = from.previous;
+        held = from.held;
+    }
+
+    /** The columns of {@code places}; costs nothing for the places of a {@link Plan}, which are columns. */
+    public static PlaceColumns of(List<Plan.Place> places) {
+        if (places instanceof PlaceColumns columns) {
+            return columns;
+        }
+        if (places.isEmpty()) {
+            return EMPTY;
+        }
+        Builder builder = new Builder(0, places.size());
+        places.forEach(builder::add);
+        return builder.build();
     }
 
     @Override
@@ -38,11 +69,26 @@ public final class PlaceColumns extends AbstractList<Plan.Place> implements Rand
     public Plan.Place get(int row) {
         Objects.checkIndex(row, count);
         return new Plan.Place(
-                group(row), ordinal(row), nodeId(row), nodeSpecIndex(row), jobVersion, false, null, score(row));
+                group(row),
+                ordinal(row),
+                nodeId(row),
+                nodeSpecIndex(row),
+                jobVersion(row),
+                inDeployment(row),
+                previous(row),
+                score(row),
+                held(row),
+                canary(row),
+                rescheduled(row));
     }
 
-    public long jobVersion() {
-        return jobVersion;
+    /** Whether all placements run {@code jobVersion} outside of deployments, replace nothing and hold nothing. */
+    public boolean arePlain(long jobVersion) {
+        return (count == 0 || firstJobVersion == jobVersion)
+                && versionDifferences == null
+                && flags == null
+                && previous == null
+                && held == null;
     }
 
     public String group(int row) {
@@ -65,31 +111,150 @@ public final class PlaceColumns extends AbstractList<Plan.Place> implements Rand
         return (int) numbers[2 * row + 1];
     }
 
-    /** Collects placements. Used by one thread; columns that were built do not see later placements. */
+    public long jobVersion(int row) {
+        return versionDifferences == null ? firstJobVersion : firstJobVersion + versionDifferences[row];
+    }
+
+    public boolean inDeployment(int row) {
+        return has(row, IN_DEPLOYMENT);
+    }
+
+    public boolean canary(int row) {
+        return has(row, CANARY);
+    }
+
+    public boolean rescheduled(int row) {
+        return has(row, RESCHEDULED);
+    }
+
+    private boolean has(int row, int flag) {
+        return flags != null && (flags[row] & flag) != 0;
+    }
+
+    public @Nullable AllocationId previous(int row) {
+        return previous == null ? null : previous[row];
+    }
+
+    public Held held(int row) {
+        Held parts = held == null ? null : held[row];
+        return parts == null ? Held.NONE : parts;
+    }
+
+    /**
+     * Collects placements. {@link #add} appends a plain placement, and each of the other methods may then be called
+     * once to complete it. Used by one thread; columns that were built do not see later placements.
+     */
     public static final class Builder {
-        private final long jobVersion;
+        private final long defaultJobVersion;
+        private int count;
+        private long firstJobVersion;
         private String[] names;
         private long[] numbers;
-        private int count;
+        private long @Nullable [] versionDifferences;
+        private byte @Nullable [] flags;
+        private @Nullable AllocationId @Nullable [] previous;
+        private @Nullable Held @Nullable [] held;
 
-        /** Grows beyond {@code expectedCount} placements if necessary. */
+        /** Placements run {@code jobVersion} by default. Grows beyond {@code expectedCount} if necessary. */
         public Builder(long jobVersion, int expectedCount) {
-            this.jobVersion = jobVersion;
+            defaultJobVersion = jobVersion;
             names = new String[2 * expectedCount];
             numbers = new long[2 * expectedCount];
         }
 
-        /** Appends a placement; the arguments are components of {@link Plan.Place}. */
-        public void add(String group, int ordinal, String nodeId, long nodeSpecIndex, int score) {
-            int at = 2 * count++;
-            if (at == names.length) {
-                names = Arrays.copyOf(names, Math.max(2, 2 * at));
-                numbers = Arrays.copyOf(numbers, names.length);
+        /** Appends a plain placement. */
+        public Builder add(String group, int ordinal, String nodeId, long nodeSpecIndex, int score) {
+            return append(group, ordinal, nodeId, nodeSpecIndex, score).putJobVersion(defaultJobVersion);
+        }
+
+        /** The same for another version than the default. */
+        public Builder add(String group, int ordinal, String nodeId, long nodeSpecIndex, long jobVersion, int score) {
+            return append(group, ordinal, nodeId, nodeSpecIndex, score).putJobVersion(jobVersion);
+        }
+
+        /** Appends any placement. */
+        public Builder add(Plan.Place place) {
+            return add(
+                            place.group(),
+                            place.ordinal(),
+                            place.nodeId(),
+                            place.nodeSpecIndex(),
+                            place.jobVersion(),
+                            place.score())
+                    .inDeployment(place.inDeployment())
+                    .previous(place.previous())
+                    .held(place.held())
+                    .canary(place.canary())
+                    .rescheduled(place.rescheduled());
+        }
+
+        private Builder append(String group, int ordinal, String nodeId, long nodeSpecIndex, int score) {
+            if (count == capacity()) {
+                grow(Math.max(1, 2 * count));
             }
+            int at = 2 * count++;
             names[at] = group;
             names[at + 1] = nodeId;
             numbers[at] = nodeSpecIndex;
             numbers[at + 1] = (long) ordinal << Integer.SIZE | Integer.toUnsignedLong(score);
+            return this;
+        }
+
+        private int capacity() {
+            return names.length / 2;
+        }
+
+        private void grow(int capacity) {
+            names = Arrays.copyOf(names, 2 * capacity);
+            numbers = Arrays.copyOf(numbers, 2 * capacity);
+            versionDifferences = versionDifferences == null ? null : Arrays.copyOf(versionDifferences, capacity);
+            flags = flags == null ? null : Arrays.copyOf(flags, capacity);
+            previous = previous == null ? null : Arrays.copyOf(previous, capacity);
+            held = held == null ? null : Arrays.copyOf(held, capacity);
+        }
+
+        private Builder putJobVersion(long value) {
+            if (count == 1) {
+                firstJobVersion = value;
+            } else if (value != firstJobVersion) {
+                versionDifferences = versionDifferences == null ? new long[capacity()] : versionDifferences;
+                versionDifferences[count - 1] = value - firstJobVersion;
+            }
+            return this;
+        }
+
+        public Builder inDeployment(boolean value) {
+            return value ? set(IN_DEPLOYMENT) : this;
+        }
+
+        public Builder canary(boolean value) {
+            return value ? set(CANARY) : this;
+        }
+
+        public Builder rescheduled(boolean value) {
+            return value ? set(RESCHEDULED) : this;
+        }
+
+        private Builder set(int flag) {
+            flags = flags == null ? new byte[capacity()] : flags;
+            flags[count - 1] = (byte) (flags[count - 1] | flag);
+            return this;
+        }
+
+        public Builder previous(@Nullable AllocationId value) {
+            if (value != null) {
+                previous = previous == null ? new AllocationId[capacity()] : previous;
+                previous[count - 1] = value;
+            }
+            return this;
+        }
+
+        public Builder held(Held value) {
+            if (!value.isNone()) {
+                held = held == null ? new Held[capacity()] : held;
+                held[count - 1] = value;
+            }
+            return this;
         }
 
         public PlaceColumns build() {

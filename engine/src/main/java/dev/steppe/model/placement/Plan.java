@@ -67,7 +67,7 @@ public record Plan(
 
     /** Takes ordered copies. */
     public Plan {
-        places = places instanceof PlaceColumns ? places : List.copyOf(places);
+        places = PlaceColumns.of(places);
         stops = List.copyOf(stops);
         updates = List.copyOf(updates);
         marks = List.copyOf(marks);

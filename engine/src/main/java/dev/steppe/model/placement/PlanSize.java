@@ -3,7 +3,6 @@ package dev.steppe.model.placement;
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Plan.GroupGoal;
-import dev.steppe.model.placement.Plan.Place;
 import java.util.List;
 
 /**
@@ -38,33 +37,17 @@ public final class PlanSize {
                 + plan.marks().size()
                 + plan.evictions().size();
         bytes += ROW_BYTES * rowCount;
-        return bytes + (plan.places() instanceof PlaceColumns columns ? ofColumns(columns, plan) : ofPlaces(plan));
+        return bytes + ofPlaces(PlaceColumns.of(plan.places()), plan.basis().jobVersion());
     }
 
-    private static long ofColumns(PlaceColumns columns, Plan plan) {
-        long bytes = columns.size()
-                * ofPlace(Held.NONE, columns.jobVersion() != plan.basis().jobVersion());
-        String group = "";
-        for (int row = 0; row < columns.size(); row++) {
-            bytes += ofNodeId(columns.nodeId(row));
-            if (!columns.group(row).equals(group)) {
-                group = columns.group(row);
-                bytes += ofGroup(group);
-            }
-        }
-        return bytes;
-    }
-
-    private static long ofPlaces(Plan plan) {
+    private static long ofPlaces(PlaceColumns places, long jobVersion) {
         long bytes = 0;
         String group = "";
-        for (int i = 0; i < plan.places().size(); i++) {
-            Place place = plan.places().get(i);
-            boolean isException = place.previous() != null
-                    || place.jobVersion() != plan.basis().jobVersion();
-            bytes += ofPlace(place.nodeId(), place.held(), isException);
-            if (!place.group().equals(group)) {
-                group = place.group();
+        for (int row = 0; row < places.size(); row++) {
+            boolean isException = places.previous(row) != null || places.jobVersion(row) != jobVersion;
+            bytes += ofPlace(places.nodeId(row), places.held(row), isException);
+            if (!places.group(row).equals(group)) {
+                group = places.group(row);
                 bytes += ofGroup(group);
             }
         }

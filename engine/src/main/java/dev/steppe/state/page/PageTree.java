@@ -5,9 +5,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pages by number under two levels of arrays. Immutable: a tree with another page shares all but one directory. A
- * directory has 64 pages, so a million rows need 62 directories. A dropped page leaves only its number unused. The last
- * page, which has the youngest rows and is written most, is replaced without copying a directory.
+ * Pages by number under two levels of arrays. Immutable once its batch has ended: a tree with another page shares all
+ * but one directory, which is copied once a batch. A directory has 64 pages, so a million rows need 62 directories. A
+ * dropped page leaves only its number unused. The last page, which has the youngest rows and is written most, is
+ * replaced without copying a directory.
  *
  * @param <P> type of page
  */
@@ -52,33 +53,50 @@ public final class PageTree<P extends Page<P>> {
     }
 
     /** Bytes of the directories that {@link #with} copies for an existing page; a reference counts as 4. */
-    int pathBytes(int pageIndex) {
-        return pageIndex == pageCount - 1 ? 0 : (DIRECTORY_PAGES + directories.length) * Integer.BYTES;
+    int pathBytes(int pageIndex, PageTree<P> published) {
+        int directoryCount = directories == published.directories ? directories.length : 0;
+        int entryCount = isSharedWith(published, pageIndex >> DIRECTORY_SHIFT) ? DIRECTORY_PAGES : 0;
+        return pageIndex == pageCount - 1 ? 0 : (entryCount + directoryCount) * Integer.BYTES;
+    }
+
+    private boolean isSharedWith(PageTree<P> published, int directoryIndex) {
+        return directoryIndex < published.directories.length
+                && directories[directoryIndex] == published.directories[directoryIndex];
     }
 
     /** The same tree without the existing page {@code pageIndex}; a directory is removed with its last page. */
-    PageTree<P> without(int pageIndex) {
+    PageTree<P> without(int pageIndex, PageTree<P> published) {
         return pageIndex == pageCount - 1
                 ? new PageTree<>(directories, pageCount, null)
-                : new PageTree<>(directoriesWith(pageIndex, null), pageCount, last);
+                : new PageTree<>(directoriesWith(pageIndex, null, published), pageCount, last);
     }
 
-    /** The same tree with {@code page} as page {@code pageIndex}, at most the number of pages. */
-    PageTree<P> with(int pageIndex, P page) {
+    /**
+     * The same tree with {@code page} as page {@code pageIndex}, at most the number of pages. Replaces this tree: only
+     * {@code published}, the tree with which the batch began, is certain to stay as it is.
+     */
+    PageTree<P> with(int pageIndex, P page, PageTree<P> published) {
         if (pageIndex < pageCount - 1) {
-            return new PageTree<>(directoriesWith(pageIndex, page), pageCount, last);
+            return new PageTree<>(directoriesWith(pageIndex, page, published), pageCount, last);
         }
         boolean isFollower = pageIndex == pageCount && pageCount > 0;
-        return new PageTree<>(isFollower ? directoriesWith(pageCount - 1, last) : directories, pageIndex + 1, page);
+        return new PageTree<>(
+                isFollower ? directoriesWith(pageCount - 1, last, published) : directories, pageIndex + 1, page);
     }
 
-    private Object[][] directoriesWith(int pageIndex, @Nullable P page) {
+    private Object[][] directoriesWith(int pageIndex, @Nullable P page, PageTree<P> published) {
         int directoryIndex = pageIndex >> DIRECTORY_SHIFT;
         boolean isKnown = directoryIndex < directories.length && directories[directoryIndex].length > 0;
-        Object[] directory = isKnown ? directories[directoryIndex].clone() : new Object[DIRECTORY_PAGES];
+        Object[] directory = isKnown ? directories[directoryIndex] : new Object[DIRECTORY_PAGES];
+        if (isKnown && isSharedWith(published, directoryIndex)) {
+            directory = directory.clone();
+        }
         directory[pageIndex & (DIRECTORY_PAGES - 1)] = page;
         boolean isEmpty = page == null && Arrays.stream(directory).allMatch(Objects::isNull);
-        Object[][] changed = Arrays.copyOf(directories, Math.max(directories.length, directoryIndex + 1));
+        int length = Math.max(directories.length, directoryIndex + 1);
+        Object[][] changed = directories == published.directories || length > directories.length
+                ? Arrays.copyOf(directories, length)
+                : directories;
         changed[directoryIndex] = isEmpty ? NO_PAGES : directory;
         return changed;
     }

@@ -15,6 +15,7 @@ public final class PageWriter<P extends Page<P>> {
 
     private final LongFunction<P> newPage;
     private PageTree<P> tree = PageTree.empty();
+    private PageTree<P> published = tree; // when the batch began
     private long batch = 1;
     private int[] touchedPages = new int[16];
     private int touchedCount;
@@ -43,7 +44,7 @@ public final class PageWriter<P extends Page<P>> {
         P page = tree.find(pageIndex);
         if (page == null || !page.isOf(batch)) {
             page = page == null ? newPage.apply(batch) : copy(page, pageIndex);
-            tree = tree.with(pageIndex, page);
+            tree = tree.with(pageIndex, page, published);
             noteTouched(pageIndex);
         }
         return page;
@@ -51,7 +52,7 @@ public final class PageWriter<P extends Page<P>> {
 
     private P copy(P page, int pageIndex) {
         copiedPageCount++;
-        copiedBytes += tree.pathBytes(pageIndex);
+        copiedBytes += tree.pathBytes(pageIndex, published);
         return page.copy(batch);
     }
 
@@ -62,7 +63,7 @@ public final class PageWriter<P extends Page<P>> {
 
     /** Drops a page with all of its rows, which then do not count as written. */
     public void drop(int pageIndex) {
-        tree = tree.without(pageIndex);
+        tree = tree.without(pageIndex, published);
     }
 
     /**
@@ -71,6 +72,7 @@ public final class PageWriter<P extends Page<P>> {
      */
     public int[] endBatch() {
         batch++;
+        published = tree;
         if (touchedCount == 0) {
             return NONE;
         }

@@ -51,6 +51,11 @@ public abstract class RowCursor<T> {
         return ordinal != Rows.ABSENT;
     }
 
+    /** The ordinal of the row with this id, or {@link Rows#ABSENT}. */
+    protected final int ordinalOf(long idHigh, long idLow) {
+        return rows.find(idHigh, idLow);
+    }
+
     protected final long high() {
         return high;
     }

@@ -86,6 +86,25 @@ final class RowTableTest {
     }
 
     @Test
+    void copiesADirectoryOnceABatch() {
+        for (int i = 0; i < 1_000; i++) {
+            append(new Row(0, i, "a", false));
+        }
+        table.endBatch();
+        Rows<Row> before = table.rows();
+        table.replace(0, rows.get(1), 1, false);
+        table.endBatch();
+        PageCopies ofOnePage = table.copies();
+        table.replace(0, rows.get(2), 1, false);
+        table.replace(256, rows.get(2), 1, false);
+        table.endBatch();
+        assertEquals(
+                2 * ofOnePage.bytes() - (64 + 1) * 4,
+                table.copies().since(ofOnePage).bytes());
+        assertEquals(List.of(rows.get(0), rows.get(256)), List.of(before.at(0), before.at(256)));
+    }
+
+    @Test
     void copiesOneChunkForAReplacedRowAndNoneForANewRow() {
         for (int i = 0; i < 1_000; i++) {
             append(new Row(0, i, "a", false));

@@ -1,0 +1,41 @@
+package dev.steppe.verify;
+
+import dev.steppe.capacity.GroupResources;
+import dev.steppe.capacity.MemoryMax;
+import dev.steppe.feasible.PlacementConstraints;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.TemplateCache;
+
+/**
+ * What each placement of a group needs, as far as that follows from the job's template.
+ *
+ * @param requested the resources that it takes from its node
+ * @param memoryMaxMb its limit where memory may be oversubscribed; 0 = as requested, -1 = unlimited
+ * @param hasParts whether it requests ports, cores or devices
+ * @param hasConstraints whether it has constraints that depend on other allocations
+ */
+record GroupDemands(GroupResources requested, int memoryMaxMb, boolean hasParts, boolean hasConstraints) {
+    /** The demands of {@code group} of {@code job}, from {@code cache} if they are there. */
+    static GroupDemands of(Job job, TaskGroup group, TemplateCache<GroupDemands> cache) {
+        GroupDemands known = cache.get(job, group);
+        if (known == null) {
+            known = new GroupDemands(
+                    GroupResources.of(group),
+                    MemoryMax.of(group),
+                    hasParts(group),
+                    PlacementConstraints.matter(job, group));
+            cache.put(job, group, known);
+        }
+        return known;
+    }
+
+    private static boolean hasParts(TaskGroup group) {
+        boolean hasParts = !group.needs().network().ports().isEmpty();
+        for (Task task : group.tasks()) {
+            hasParts |= task.needs().coreCount() != 0 || !task.needs().devices().isEmpty();
+        }
+        return hasParts;
+    }
+}

@@ -1,0 +1,140 @@
+package dev.steppe.verify;
+
+import dev.steppe.capacity.Occupancy;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.PlaceColumns;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.proposal.ProposedRows;
+import java.util.List;
+import java.util.Set;
+import org.agrona.collections.Int2IntHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies that the other allocations on its node leave room for a placement, apart from amounts of resources: its
+ * ports, cores and devices are free, the node may have one more allocation, and a job that runs on every node is not
+ * there yet. Used for one plan.
+ */
+final class OccupancyCheck {
+    private static final int NO_ROW = -1;
+
+    private final PlanContext context;
+    private final PlaceColumns places;
+    private final Set<AllocationId> evicted; // never iterated
+
+    // The accepted places of each node, as a list from the latest to the first.
+    private final Int2IntHashMap latestRowOn = new Int2IntHashMap(NO_ROW); // by the node's ordinal; never iterated
+    private final int[] rowBefore;
+
+    /** {@code evicted}: the allocations that are evicted so far; the caller keeps them up to date. */
+    OccupancyCheck(PlanContext context, Set<AllocationId> evicted) {
+        this.context = context;
+        this.evicted = evicted;
+        places = context.places();
+        rowBefore = new int[places.size()];
+    }
+
+    /** Whether place {@code row} needs this check on {@code node}. */
+    static boolean matters(PlanContext context, int row, NodeRow node) {
+        return !context.places().held(row).isNone() || isCounted(context, node);
+    }
+
+    private static boolean isCounted(PlanContext context, NodeRow node) {
+        return context.isOnEveryNode() || node.node().equipment().allocationsMax() != 0;
+    }
+
+    /** Records an accepted place for which the check {@link #matters}. */
+    void add(int row, NodeRow node) {
+        rowBefore[row] = latestRowOn.put(node.ordinal(), row);
+    }
+
+    /** Why place {@code row} is refused on {@code node}, or null. */
+    @Nullable
+    String ofPlace(int row, NodeRow node) {
+        if (!isCounted(context, node) && hasOnlyUnusedPorts(places.held(row), node)) {
+            return null;
+        }
+        Occupancy occupancy = new Occupancy(node.node());
+        occupancy.takeAll(ProposedRows.shuttingDownOn(node.ordinal(), context.view(), this::isGone));
+        int count = 0;
+        boolean hasName = false;
+        boolean isAnyGone = !context.plan().stops().isEmpty() || !evicted.isEmpty();
+        for (AllocationCursor other = context.view().liveCursorOn(node.ordinal()); other.next(); ) {
+            if (!isAnyGone || !isGone(other.id())) {
+                count++;
+                hasName |= other.job().equals(context.plan().job()) && hasName(row, other.group(), other.ordinal());
+                take(other.held(), occupancy);
+            }
+        }
+        for (int other = latestRowOn.get(node.ordinal()); other != NO_ROW; other = rowBefore[other]) {
+            count++;
+            hasName |= hasName(row, places.group(other), places.ordinal(other));
+            take(places.held(other), occupancy);
+        }
+        if (hasName && context.isOnEveryNode()) {
+            return context.nameOf(row) + " is there already";
+        }
+        int countMax = node.node().equipment().allocationsMax();
+        return countMax != 0 && count >= countMax
+                ? "it has " + count + " allocations, at most " + countMax
+                : AssignedResourcesCheck.take(places.held(row), occupancy);
+    }
+
+    private boolean isGone(AllocationId id) {
+        return context.isStopped(id) || evicted.contains(id);
+    }
+
+    private boolean hasName(int row, String group, int ordinal) {
+        return places.ordinal(row) == ordinal && places.group(row).equals(group);
+    }
+
+    private static void take(Held held, Occupancy occupancy) {
+        if (!held.isNone()) {
+            occupancy.take(held);
+        }
+    }
+
+    /**
+     * Whether the placement holds no cores and devices, and only port numbers that nothing on its node uses on any
+     * address. That is the rule, and needs no {@link Occupancy}.
+     */
+    private boolean hasOnlyUnusedPorts(Held held, NodeRow node) {
+        List<Held.Port> ports = held.ports();
+        boolean areUnused = held.cores().isEmpty() && held.devices().isEmpty();
+        for (int i = 0; areUnused && i < ports.size(); i++) {
+            int number = ports.get(i).number();
+            areUnused = Occupancy.isAssignable(node.node(), number) && positionOf(number, ports) == i;
+            for (int other = latestRowOn.get(node.ordinal()); other != NO_ROW; other = rowBefore[other]) {
+                areUnused &= positionOf(number, places.held(other).ports()) < 0;
+            }
+        }
+        return areUnused
+                && (ports.isEmpty()
+                        || (!holdsAny(context.view().liveCursorOn(node.ordinal()), ports)
+                                && !holdsAny(
+                                        AllocationCursor.of(context.view().shuttingDownOn(node.ordinal())), ports)));
+    }
+
+    /** The first position of a port with this number; negative if there is none. */
+    private static int positionOf(int number, List<Held.Port> ports) {
+        for (int i = 0; i < ports.size(); i++) {
+            if (ports.get(i).number() == number) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private static boolean holdsAny(AllocationCursor rows, List<Held.Port> ports) {
+        while (rows.next()) {
+            for (int i = 0; i < ports.size(); i++) {
+                if (rows.holdsPort(ports.get(i).number())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}
