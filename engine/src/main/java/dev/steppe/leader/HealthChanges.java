@@ -4,6 +4,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -18,8 +19,8 @@ import java.util.TreeSet;
  */
 final class HealthChanges {
     private final TreeMap<Long, Change> waiting = new TreeMap<>();
-    /** Index of the view on which an evaluation was last proposed, by deployment. */
-    private final TreeMap<Long, Long> requestedIndexes = new TreeMap<>();
+    /** The evaluations that were proposed and that no view has shown yet, by deployment. */
+    private final TreeMap<Long, Change> proposed = new TreeMap<>();
 
     /** Only for lookup, never iterated. */
     private final Map<JobKey, Set<Long>> waitingByJob = new HashMap<>();
@@ -29,7 +30,7 @@ final class HealthChanges {
     private long seenIndex;
     private long visitedCount;
 
-    /** {@code index}: of the view that showed the newest change. */
+    /** {@code index}: of the view that showed the newest change, or on which the evaluation was proposed. */
     private record Change(JobKey job, long index) {}
 
     /** {@code view} shows a change of health in this deployment. */
@@ -43,14 +44,14 @@ final class HealthChanges {
     void forget(long deploymentId) {
         stopWaiting(deploymentId);
         toCheck.remove(deploymentId);
-        requestedIndexes.remove(deploymentId);
+        proposed.remove(deploymentId);
     }
 
     void clear() {
         waiting.clear();
         waitingByJob.clear();
         toCheck.clear();
-        requestedIndexes.clear();
+        proposed.clear();
     }
 
     /** Returns the deployments to evaluate now, by job, and counts them as proposed. */
@@ -58,32 +59,45 @@ final class HealthChanges {
         TreeMap<JobKey, Long> due = new TreeMap<>();
         boolean hasMissedViews = view.journal().sinceIndex() > seenIndex;
         seenIndex = view.index();
-        if (waiting.isEmpty()) {
+        if (waiting.isEmpty() && proposed.isEmpty()) {
             return due;
         }
         if (hasMissedViews) {
+            List.copyOf(proposed.values())
+                    .forEach(change -> view.evaluationsOfJob(change.job()).forEach(this::seen));
             toCheck.addAll(waiting.keySet());
         }
         for (long id : view.journal().evaluations()) {
             Evaluation evaluation = view.evaluation(id);
             if (evaluation != null) {
+                seen(evaluation);
                 toCheck.addAll(waitingByJob.getOrDefault(evaluation.job(), Set.of()));
             }
         }
         while (!toCheck.isEmpty()) {
             long id = toCheck.pollFirst();
             Change change = Objects.requireNonNull(waiting.get(id));
-            Response response = answer(view, change, requestedIndexes.getOrDefault(id, 0L));
+            Response response = responseTo(change, view, proposed.containsKey(id));
             visitedCount++;
             if (response == Response.MISSING) {
                 due.put(change.job(), id);
-                requestedIndexes.put(id, view.index());
+                proposed.put(id, new Change(change.job(), view.index()));
             }
             if (response != Response.PENDING) {
                 stopWaiting(id);
             }
         }
         return due;
+    }
+
+    /**
+     * A proposal is forgotten as soon as its evaluation appears, since that may be collected before the next change.
+     */
+    private void seen(Evaluation evaluation) {
+        Change change = proposed.get(evaluation.deploymentId());
+        if (change != null && evaluation.createIndex() > change.index()) {
+            proposed.remove(evaluation.deploymentId());
+        }
     }
 
     private void stopWaiting(long deploymentId) {
@@ -108,9 +122,7 @@ final class HealthChanges {
         MISSING
     }
 
-    private static Response answer(StateView view, Change change, long requestedIndex) {
-        boolean isProposed = requestedIndex != 0;
-        boolean isSeen = false;
+    private static Response responseTo(Change change, StateView view, boolean isProposed) {
         for (Evaluation evaluation : view.evaluationsOfJob(change.job())) {
             if (evaluation.trigger() == Evaluation.Trigger.DEPLOYMENT_WATCHER) {
                 if (evaluation.status() == Evaluation.Status.PENDING) {
@@ -119,9 +131,8 @@ final class HealthChanges {
                 if (evaluation.snapshotIndex() >= change.index()) {
                     return Response.GIVEN;
                 }
-                isSeen |= evaluation.createIndex() > requestedIndex;
             }
         }
-        return isProposed && !isSeen ? Response.PENDING : Response.MISSING;
+        return isProposed ? Response.PENDING : Response.MISSING;
     }
 }

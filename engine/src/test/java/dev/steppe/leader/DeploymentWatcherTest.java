@@ -152,6 +152,20 @@ final class DeploymentWatcherTest {
         assertEquals(1, taken().size());
     }
 
+    @Test
+    void evaluatesAChangeAfterTheLastEvaluationWasCollected() {
+        watcher.start(store.view(), 0, proposals::add);
+        publish(running(1, group(600_000, 600_000, 0, 0)), 10);
+        publish(running(1, group(600_000, 600_000, 1, 0)), 20);
+        assertEquals(1, taken().size());
+        Evaluation planned = evaluation(Evaluation.Status.COMPLETE, index);
+        store.tx().putEvaluation(planned);
+        publish(running(1, group(600_000, 600_000, 1, 0)), 30);
+        store.tx().removeEvaluations(List.of(planned));
+        publish(running(1, group(600_000, 600_000, 2, 0)), 40);
+        assertEquals(1, taken().size());
+    }
+
     private static Evaluation evaluation(Evaluation.Status status, long snapshotIndex) {
         return new Evaluation(9, APP, 50, Trigger.DEPLOYMENT_WATCHER, status, 0, 1, snapshotIndex, List.of(), 3, 3);
     }
