@@ -310,7 +310,7 @@ public final class HeartbeatMonitor {
         if (lease.status == NodeStatus.DOWN) {
             return; // It was heard of, and fell silent again before it was back.
         }
-        boolean mayReconnect = mayReconnect(current, lease.ordinal, nowMs);
+        boolean mayReconnect = mayReconnect(current, lease, nowMs);
         if (lease.status == NodeStatus.DISCONNECTED) {
             lease.heldUntilMs = nowMs + ttlMs + config.graceMs();
             if (!mayReconnect) {
@@ -346,8 +346,11 @@ public final class HeartbeatMonitor {
     /**
      * Whether some allocation on the node may still reconnect; see {@code engine/docs/operate/nodes.md}, Heartbeats.
      */
-    private static boolean mayReconnect(StateView view, int ordinal, long nowMs) {
-        for (AllocationCursor row = view.liveCursorOn(ordinal); row.next(); ) {
+    private static boolean mayReconnect(StateView view, NodeLease lease, long nowMs) {
+        for (AllocationCursor row = view.liveCursorOn(lease.ordinal); row.next(); ) {
+            if (lease.status == NodeStatus.DISCONNECTED && row.status().client() == ClientStatus.PENDING) {
+                continue; // It never becomes unknown, so its timeout never starts.
+            }
             Allocation.Origin origin = row.origin();
             JobVersion version = view.jobVersion(row.job(), origin.jobCreateIndex(), origin.jobVersion());
             Disconnect policy = version == null

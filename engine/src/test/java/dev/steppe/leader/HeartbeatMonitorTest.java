@@ -261,6 +261,16 @@ final class HeartbeatMonitorTest {
         assertEquals(Long.MAX_VALUE, monitor.nextDeadlineMs());
     }
 
+    /** The reconciler leaves such an allocation of a system job as it is, until the node is down. */
+    @Test
+    void doesNotWaitForAnAllocationThatHasNotStarted() {
+        put("a", NodeStatus.DISCONNECTED);
+        run("a", ClientStatus.PENDING);
+        monitor.start(store.view(), 0);
+        monitor.onTime(monitor.nextDeadlineMs(), proposals::add);
+        assertEquals(List.of(status(NodeStatus.DOWN, "a")), taken());
+    }
+
     @Test
     void keepsAReconnectedNodeUp() {
         monitor.start(store.view(), 0);
