@@ -37,7 +37,7 @@ public record NodeClaim(List<Grant> grants, @Nullable Reservation reservation) {
     }
 
     /** Whether a job before {@code position} has a grant. */
-    public boolean isGrantedBefore(QueuePosition position) {
+    boolean isGrantedBefore(QueuePosition position) {
         for (Grant grant : grants) {
             if (grant.position().isBefore(position)) {
                 return true;

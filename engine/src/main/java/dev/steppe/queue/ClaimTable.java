@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -84,11 +85,22 @@ final class ClaimTable {
         }
         NodeClaim.Reservation reservation = then.reservation();
         Hold hold = holds.get(ordinal);
-        return then.isGrantedBefore(waiter.position)
+        return hasGrantEndedBefore(waiter.position, then, ordinal)
                 || (reservation != null
                         && !reservation.job().equals(waiter.job)
                         && reservation.lastAdmitted().isBefore(waiter.position)
                         && (hold == null || !hold.reservation().equals(reservation)));
+    }
+
+    /** While the same jobs ahead still have their grants, another attempt would fail as the last one did. */
+    private boolean hasGrantEndedBefore(QueuePosition position, NodeClaim then, int ordinal) {
+        for (NodeClaim.Grant earlier : then.grants()) {
+            if (earlier.position().isBefore(position)
+                    && grantsOn(ordinal).stream().noneMatch(grant -> grant.demand.waiter.job.equals(earlier.job()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     List<Grant> grantsOn(int ordinal) {

@@ -65,6 +65,20 @@ final class QueueOrderTest {
     }
 
     @Test
+    void doesNotTryAJobAgainWhileTheJobAheadOfItIsBeingPlanned() {
+        world.register(node("n", 3));
+        world.run(batch("first", 1, 3), batch("ahead", 1, 1), apart("gang"));
+        int attemptCount = world.attemptCount();
+        world.end(world.live("first").get(0));
+        for (int i = 0; i < 100; i++) {
+            world.step(world.leaseCount() == 2 ? 2 : 0); // The planner of the first lease hangs.
+        }
+        assertEquals(1, world.attemptCount() - attemptCount);
+        world.settle();
+        assertEquals(Set.of("ahead"), world.running());
+    }
+
+    @Test
     void triesOneOfManyEqualAllAtOnceJobs() {
         world.register(node("n", 2));
         world.run(batch("first", 1, 2));

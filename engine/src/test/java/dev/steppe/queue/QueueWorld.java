@@ -131,6 +131,11 @@ final class QueueWorld implements BrokerOutput {
         return attemptCount;
     }
 
+    /** How many leases are with planners. */
+    int leaseCount() {
+        return works.size();
+    }
+
     /** Whether a node has changed, or has more free CPU, since a planner last tried the job. */
     boolean hasGainedSinceAttempt(JobKey job) {
         StateView tried = plannedOn.get(job);
